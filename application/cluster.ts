@@ -3,21 +3,21 @@
  * `Host` provides all that differs.
  */
 
-import { FIRMWARE_PHASE, PHASE_ON_TRIAL } from "../core/ports";
-import { Expiry, TTL_SECONDS_MAX } from "./calls/expiry";
-import { sendCommand, sendQuery } from "./calls/own-machine";
-import { Presence } from "./calls/presence";
-import { Commit, Deletion, EphemeralPut, Put, Read, rejecting } from "./calls/promised";
-import { Draft, draftOf, type Transaction } from "./calls/transaction";
-import { Wait } from "./calls/waiting";
-import { Campaign, checkCampaign, type Job, LEAD_OPTIONS, type LeadOptions } from "./job/campaign";
-import { noteCall } from "./job/first-await";
-import { noteRead } from "./job/guesses";
-import { LastBoot } from "./job/lease";
-import { LoneCampaign } from "./job/lone-campaign";
-import type { Output, OutputOptions } from "./job/output";
-import { ownOutput } from "./job/own-output";
-import { Place } from "./job/place";
+import { FIRMWARE_PHASE, PHASE_ON_TRIAL } from "../core/ports.ts";
+import { Expiry, TTL_SECONDS_MAX } from "./calls/expiry.ts";
+import { sendCommand, sendQuery } from "./calls/own-machine.ts";
+import { Presence } from "./calls/presence.ts";
+import { Commit, Deletion, EphemeralPut, Put, Read, rejecting } from "./calls/promised.ts";
+import { Draft, draftOf, type Transaction } from "./calls/transaction.ts";
+import { Wait } from "./calls/waiting.ts";
+import { Campaign, checkCampaign, type Job, LEAD_OPTIONS, type LeadOptions } from "./job/campaign.ts";
+import { noteCall } from "./job/first-await.ts";
+import { noteRead } from "./job/guesses.ts";
+import { LastBoot } from "./job/lease.ts";
+import { LoneCampaign } from "./job/lone-campaign.ts";
+import type { Output, OutputOptions } from "./job/output.ts";
+import { ownOutput } from "./job/own-output.ts";
+import { Place } from "./job/place.ts";
 import {
 	type AsBytes,
 	bytesFrom,
@@ -35,10 +35,10 @@ import {
 	valueFrom,
 	WEEK_MS,
 	withoutIndex,
-} from "./runtime/data";
-import { CLOSED, ClusterError } from "./runtime/errors";
-import type { Runtime } from "./runtime/runtime";
-import { type OnChange, Watcher } from "./watch/watcher";
+} from "./runtime/data.ts";
+import { CLOSED, ClusterError } from "./runtime/errors.ts";
+import type { Runtime } from "./runtime/runtime.ts";
+import { type OnChange, Watcher } from "./watch/watcher.ts";
 
 /** The options of `Cluster.put`. */
 export interface PutOptions extends CallOptions {

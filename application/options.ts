@@ -1,6 +1,6 @@
 /** The options of `new Cluster()`. */
-import type { StateMachine } from "../core/state-machine";
-import { checkOptions, checkRange, WEEK_MS } from "./runtime/data";
+import type { StateMachine } from "../core/state-machine.ts";
+import { checkOptions, checkRange, WEEK_MS } from "./runtime/data.ts";
 
 /**
  * A command that the program adds to the board's serial console.

@@ -1,5 +1,5 @@
 /** The header of a byte string in CBOR (RFC 8949 §3, major type 2). */
-import { assert } from "./assert";
+import { assert } from "./assert.ts";
 
 /** @returns bytes of the shortest header for a byte string of `length` bytes, at most 65,535 */
 export function stringHeaderBytes(length: number): number {

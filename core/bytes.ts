@@ -18,16 +18,16 @@ import {
 	passArray,
 	putHead,
 	UNSIGNED_INTEGER,
-} from "./twin/cbor";
+} from "./twin/cbor.ts";
 
-export { NO_ROOM, NOT_CANONICAL, OUT_OF_RANGE } from "./twin/cbor";
+export { NO_ROOM, NOT_CANONICAL, OUT_OF_RANGE } from "./twin/cbor.ts";
 
-import { ENTRY_COMMAND, ENTRY_HEADER_BYTES, entryLength, entryTerm } from "./entry";
-import { crcUpdate } from "./twin/crc32c";
-import { check, compare, copy } from "./twin/ranges";
+import { ENTRY_COMMAND, ENTRY_HEADER_BYTES, entryLength, entryTerm } from "./entry.ts";
+import { crcUpdate } from "./twin/crc32c.ts";
+import { check, compare, copy } from "./twin/ranges.ts";
 
-export { compare, copy, exchange, fill, isFilled } from "./twin/ranges";
-export { textFrom, utf8Of } from "./twin/utf8";
+export { compare, copy, exchange, fill, isFilled } from "./twin/ranges.ts";
+export { textFrom, utf8Of } from "./twin/utf8.ts";
 
 /** @returns the bytes as a string if all are from 1 to 127, which every engine stores as they are; else undefined */
 export function asciiOf(bytes: Uint8Array, offset: number, length: number): string | undefined {

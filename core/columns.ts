@@ -2,7 +2,7 @@
  * Cuts several typed arrays of the same length, the columns of a table, out of one buffer. This saves RAM: on XS, an
  * array with its own buffer needs three more heap slots and eight more bytes, and a node has hundreds of arrays.
  */
-import { assert } from "./assert";
+import { assert } from "./assert.ts";
 
 export class Columns {
 	private readonly buffer: ArrayBuffer;

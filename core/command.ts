@@ -14,11 +14,11 @@
  * many commands before it may still be open (docs/internals/design.md#a-window-of-writes). Or an opening stands there
  * (core/opening.ts).
  */
-import { assert } from "./assert";
-import { writeStringHeader } from "./byte-string";
-import { copy, readRecord, SHAPE_BYTES, writeArray } from "./bytes";
-import { OPENING, OPENING_BYTES } from "./opening";
-import { FORBIDDEN, INDEX_LIMIT, KEY_HELD, LEVEL_NOT_SPOKEN } from "./reasons";
+import { assert } from "./assert.ts";
+import { writeStringHeader } from "./byte-string.ts";
+import { copy, readRecord, SHAPE_BYTES, writeArray } from "./bytes.ts";
+import { OPENING, OPENING_BYTES } from "./opening.ts";
+import { FORBIDDEN, INDEX_LIMIT, KEY_HELD, LEVEL_NOT_SPOKEN } from "./reasons.ts";
 
 /** Opens a session. A repeated command with the same nonce of 64 random bits opens no second one. */
 export const REGISTER = 1;

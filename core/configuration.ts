@@ -4,9 +4,9 @@
  * it back if the log is truncated (Raft §6).
  */
 
-import { assert } from "./assert";
-import { Columns } from "./columns";
-import { HIGHEST_LEVEL } from "./level";
+import { assert } from "./assert.ts";
+import { Columns } from "./columns.ts";
+import { HIGHEST_LEVEL } from "./level.ts";
 
 /** Not a member. In a joint configuration: not a member of this half. */
 export const ROLE_NONE = 0;

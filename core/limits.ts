@@ -3,9 +3,9 @@
  * these numbers. When a node reaches a limit, it refuses the request with a named reason. It never drops data silently,
  * and it never grows.
  */
-import { assert } from "./assert";
-import { crc32c } from "./bytes";
-import { ENTRY_HEADER_BYTES } from "./entry";
+import { assert } from "./assert.ts";
+import { crc32c } from "./bytes.ts";
+import { ENTRY_HEADER_BYTES } from "./entry.ts";
 
 /** Bytes of UDP payload that an Ethernet frame carries unfragmented: 1,500 - 20 (IPv4) - 8 (UDP). */
 export const DATAGRAM_BYTES = 1472;

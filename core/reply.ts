@@ -1,4 +1,4 @@
-import { DONE } from "./reasons";
+import { DONE } from "./reasons.ts";
 
 /**
  * The outcome of a command. A session keeps the reply to its last command, so that a retry gets the same answer and the

@@ -11,9 +11,9 @@
  *   start.
  * - Keep no reference to the bytes that a method is given, because the caller reuses the buffer.
  */
-import { type Limits, limitsFingerprint } from "./limits";
-import type { Reply } from "./reply";
-import type { Work } from "./work";
+import { type Limits, limitsFingerprint } from "./limits.ts";
+import type { Reply } from "./reply.ts";
+import type { Work } from "./work.ts";
 
 /** How many unsigned integers a state machine may store in the header of a snapshot. See `beginWriting`. */
 export const STATE_INTEGERS = 6;

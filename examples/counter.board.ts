@@ -2,9 +2,9 @@
  * The firmware of an emulated board that counts with the others (counter.ts). It has no LEDs, so it prints them: `**......`
  * for 3 presses.
  */
-import { bootNode } from "../firmware/qemu-node";
+import { bootNode } from "../firmware/qemu-node.ts";
 import { print, setTurn } from "../platform/qemu/board";
-import { Counter } from "./counter";
+import { Counter } from "./counter.ts";
 
 const LEDS = 8;
 

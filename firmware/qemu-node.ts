@@ -1,20 +1,20 @@
 /** One node over the drivers of the emulated board. */
-import { Medium } from "../core/journal/medium/medium";
-import { isFromAnotherVersion, statusName, UNKNOWN_FORMAT } from "../core/journal/status";
-import { SUPERBLOCK_BYTES, Superblock } from "../core/journal/superblock";
-import { PROFILE_M } from "../core/limits";
-import type { NodePorts } from "../core/replica/node-ports";
-import { Replica } from "../core/replica/replica";
-import type { StateMachine } from "../core/state-machine";
-import { NATIVE_CIPHER } from "../platform/native/cipher";
-import { NATIVE_FIRMWARE } from "../platform/native/firmware";
+import { Medium } from "../core/journal/medium/medium.ts";
+import { isFromAnotherVersion, statusName, UNKNOWN_FORMAT } from "../core/journal/status.ts";
+import { SUPERBLOCK_BYTES, Superblock } from "../core/journal/superblock.ts";
+import { PROFILE_M } from "../core/limits.ts";
+import type { NodePorts } from "../core/replica/node-ports.ts";
+import { Replica } from "../core/replica/replica.ts";
+import type { StateMachine } from "../core/state-machine.ts";
+import { NATIVE_CIPHER } from "../platform/native/cipher.ts";
+import { NATIVE_FIRMWARE } from "../platform/native/firmware.ts";
 import { address, counter, print, TRANSLATED_FUNCTIONS } from "../platform/qemu/board";
-import { BoardClock } from "../platform/qemu/clock";
-import { BoardEntropy } from "../platform/qemu/entropy";
-import { BoardFlash } from "../platform/qemu/flash";
-import { BoardGauges } from "../platform/qemu/gauges";
-import { BoardNetwork } from "../platform/qemu/network";
-import { ConsoleTrace } from "./shared/events";
+import { BoardClock } from "../platform/qemu/clock.ts";
+import { BoardEntropy } from "../platform/qemu/entropy.ts";
+import { BoardFlash } from "../platform/qemu/flash.ts";
+import { BoardGauges } from "../platform/qemu/gauges.ts";
+import { BoardNetwork } from "../platform/qemu/network.ts";
+import { ConsoleTrace } from "./shared/events.ts";
 
 /** UDP port of every board. The switch maps it to a port of the host. */
 const PORT = 7000;

@@ -1,6 +1,6 @@
 /** The first module of an emulated board of profile M without a program. */
-import { bootMember } from "./emulated/boot";
-import chipMain from "./main";
+import { bootMember } from "./emulated/boot.ts";
+import chipMain from "./main.ts";
 
 export default function main(): void {
 	bootMember(chipMain);

@@ -5,9 +5,9 @@
 import { spawn } from "node:child_process";
 import { constants } from "node:os";
 
-const tsx = (program) => `node --import tsx ${program}`;
+const node = (program) => `node --import ./scripts/compile-cache.mjs ${program}`;
 const afterSetup = (option, command) => `node host/build/setup.mjs ${option} && ${command}`;
-const onBoards = (program) => afterSetup("--boards", tsx(program));
+const onBoards = (program) => afterSetup("--boards", node(program));
 
 /**
  * The program of each check is also among the entries of .knip.json.
@@ -17,29 +17,29 @@ const GROUPS = {
 	"Many at once": [
 		[
 			"long",
-			tsx("scripts/verify/long/main.ts"),
+			node("scripts/verify/long/main.ts"),
 			"the checks of docs/internals/long-checks.md that have not passed since the last release",
 		],
 	],
 	"In simulation": [
-		["adoptions", tsx("scripts/verify/adoptions.ts"), "`balsa adopt` sets up boards under faults"],
-		["bugs", tsx("scripts/verify/bugs/main.ts"), "how often `tryFaults` finds typical mistakes of programs"],
-		["explore", tsx("scripts/verify/explore.ts"), "Raft and the sessions are safe in every state of a small cluster"],
-		["fuzz", tsx("test/sweeps/fuzz.ts"), "every decoder survives nearly valid bytes"],
+		["adoptions", node("scripts/verify/adoptions.ts"), "`balsa adopt` sets up boards under faults"],
+		["bugs", node("scripts/verify/bugs/main.ts"), "how often `tryFaults` finds typical mistakes of programs"],
+		["explore", node("scripts/verify/explore.ts"), "Raft and the sessions are safe in every state of a small cluster"],
+		["fuzz", node("test/sweeps/fuzz.ts"), "every decoder survives nearly valid bytes"],
 		[
 			"machines",
-			tsx("test/site/machines.ts"),
+			node("test/site/machines.ts"),
 			"outputs rest, ages are never too low, and a fair share holds its total",
 		],
-		["power-cuts", tsx("test/sweeps/power-cuts.ts"), "the journal survives a power cut at every flash operation"],
-		["pumps", tsx("test/site/pumps.ts"), "the pump example never runs two pumps, and replaces a dead one in time"],
+		["power-cuts", node("test/sweeps/power-cuts.ts"), "the journal survives a power cut at every flash operation"],
+		["pumps", node("test/site/pumps.ts"), "the pump example never runs two pumps, and replaces a dead one in time"],
 		["retries", "node scripts/build/run-bundled.mjs scripts/verify/retries.ts", "no repeated write is applied twice"],
-		["rights", tsx("scripts/verify/rights.ts"), "long simulations with users, and with clients that vanish"],
-		["router", tsx("scripts/verify/router/sweep.ts"), "the pump keeps running while the router is away"],
-		["sensors", tsx("scripts/measure/sensors.ts"), "sleeping sensors write without costing a member its session"],
-		["site", tsx("test/site/main.ts"), "whole sites keep their promises in a world that misbehaves"],
-		["site-comparison", tsx("test/site/compare.ts"), "no bad night is clearly worse than with the last release"],
-		["takeover", tsx("test/release/takeover/main.ts"), "how soon the job of a dead board moves"],
+		["rights", node("scripts/verify/rights.ts"), "long simulations with users, and with clients that vanish"],
+		["router", node("scripts/verify/router/sweep.ts"), "the pump keeps running while the router is away"],
+		["sensors", node("scripts/measure/sensors.ts"), "sleeping sensors write without costing a member its session"],
+		["site", node("test/site/main.ts"), "whole sites keep their promises in a world that misbehaves"],
+		["site-comparison", node("test/site/compare.ts"), "no bad night is clearly worse than with the last release"],
+		["takeover", node("test/release/takeover/main.ts"), "how soon the job of a dead board moves"],
 	],
 	"On emulated boards": [
 		["allocation", onBoards("scripts/harness/allocation.ts"), "boards allocate nothing in steady state"],
@@ -49,7 +49,7 @@ const GROUPS = {
 		["flood", onBoards("scripts/measure/flood.ts"), "clients are served while the boards are flooded"],
 		[
 			"gateway-flood",
-			afterSetup("--modules", tsx("scripts/measure/gateway-flood.ts")),
+			afterSetup("--modules", node("scripts/measure/gateway-flood.ts")),
 			"the gateway serves others while a client asks too much",
 		],
 		[
@@ -59,12 +59,12 @@ const GROUPS = {
 		],
 		[
 			"hot-functions",
-			afterSetup("--riscv", tsx("scripts/measure/hot-functions.ts")),
+			afterSetup("--riscv", node("scripts/measure/hot-functions.ts")),
 			"where a board spends its instructions",
 		],
 		[
 			"large",
-			afterSetup("", tsx("scripts/verify/large.ts")),
+			afterSetup("", node("scripts/verify/large.ts")),
 			"profile F keeps 10,000 keys through a power cut and a replacement",
 		],
 		[
@@ -79,24 +79,24 @@ const GROUPS = {
 	"On real boards": [
 		[
 			"hardware",
-			tsx("scripts/verify/hardware/main.ts"),
+			node("scripts/verify/hardware/main.ts"),
 			"three ESP32s serve, and survive hangs, crashes, resets and the loss of the Wi-Fi",
 		],
 	],
 	"With other programs, engines and processors": [
 		[
 			"moddable",
-			tsx("scripts/build/check-moddable.ts"),
+			node("scripts/build/check-moddable.ts"),
 			"the firmware and the examples build with a real Moddable SDK",
 		],
 		[
 			"oracle",
-			"node host/build/setup/programs.mjs && node --import tsx scripts/verify/oracle.ts",
+			"node host/build/setup/programs.mjs && node --import ./scripts/compile-cache.mjs scripts/verify/oracle.ts",
 			"the store answers random commands as etcd does",
 		],
 		[
 			"patroni",
-			"node host/build/setup.mjs --boards && node host/build/setup/programs.mjs patroni && node --import tsx scripts/verify/patroni.ts",
+			"node host/build/setup.mjs --boards && node host/build/setup/programs.mjs patroni && node --import ./scripts/compile-cache.mjs scripts/verify/patroni.ts",
 			"Patroni fails PostgreSQL over, with Balsa as its store",
 		],
 		[
@@ -117,12 +117,12 @@ const GROUPS = {
 		],
 	],
 	"Of the source and its tests": [
-		["coverage", tsx("scripts/verify/coverage.ts"), "which branches of the core its tests take"],
-		["histories", tsx("scripts/verify/histories.ts"), "the linearizability checker agrees with a brute-force search"],
-		["mutants", tsx("scripts/verify/mutants.ts"), "the tests notice deliberate mistakes"],
+		["coverage", node("scripts/verify/coverage.ts"), "which branches of the core its tests take"],
+		["histories", node("scripts/verify/histories.ts"), "the linearizability checker agrees with a brute-force search"],
+		["mutants", node("scripts/verify/mutants.ts"), "the tests notice deliberate mistakes"],
 		[
 			"translator-mutants",
-			afterSetup("--riscv", tsx("scripts/verify/mutants.ts --translator")),
+			afterSetup("--riscv", node("scripts/verify/mutants.ts --translator")),
 			"the tests notice deliberate mistakes in the translator",
 		],
 		["unused", "knip", "no file, export or dependency is unused"],

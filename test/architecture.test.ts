@@ -1,7 +1,7 @@
 /** The layers: what each folder may import, and what modules that are frozen into flash may hold. */
 import assert from "node:assert/strict";
-import { readdirSync, readFileSync } from "node:fs";
-import { dirname, join, relative } from "node:path";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { dirname, extname, join, relative } from "node:path";
 
 const ROOT = join(import.meta.dirname, "..");
 const SUFFIX = /\.(tsx?|mjs)$/;
@@ -240,7 +240,7 @@ describe("architecture", () => {
 	it("only the runtime chooses between a member and a client, and all others ask its side", () => {
 		const isSide = (file: string) => /^application\/(member\/|remote\/|runtime\/runtime\b)/.test(file);
 		const users = SOURCES.filter((path) => path.startsWith("application/") && !isSide(path));
-		const reachesPast = /\.(node|remote)\b|\b(node|remote)\b[^{}\n]*\} = |\/(member|remote)\/(copy|side)"/;
+		const reachesPast = /\.(node|remote)\b|\b(node|remote)\b[^{}\n]*\} = |\/(member|remote)\/(copy|side)\.ts"/;
 		assert.deepEqual(
 			users.filter((path) => reachesPast.test(readFileSync(join(ROOT, path), "utf8"))),
 			[],
@@ -271,17 +271,11 @@ describe("architecture", () => {
 		assert.deepEqual([...crowded], []);
 	});
 
-	it("relative imports name a file, without a suffix", () => {
-		const files = new Set(SOURCES.map((path) => path.replace(SUFFIX, "")));
-		const declared = new Set(
-			readdirSync(join(ROOT, "platform"), { recursive: true, encoding: "utf8" })
-				.filter((name) => name.endsWith(".d.ts"))
-				.map((name) => join("platform", name).replace(/\.d\.ts$/, "")),
-		);
-		const wrong = IMPORTS.filter(
-			({ specifier, target }) =>
-				specifier.startsWith(".") && !/\.(m?js|json)$/.test(specifier) && !files.has(target) && !declared.has(target),
-		);
+	it("relative imports name a file with its suffix, unless it is a declared module that only a board has", () => {
+		const wrong = IMPORTS.filter(({ from, specifier }) => {
+			const path = join(ROOT, dirname(from), specifier);
+			return specifier.startsWith(".") && !existsSync(extname(path) ? path : `${path}.d.ts`);
+		});
 		assert.deepEqual(wrong, []);
 	});
 

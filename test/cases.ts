@@ -1,5 +1,5 @@
 /** `npm test` runs a tenth of the random cases. `npm test -- --all` and plain mocha run all of them. */
-import { firstSeedOf } from "../scripts/verify/source-hash";
+import { firstSeedOf } from "../scripts/verify/source-hash.ts";
 
 /** True for a tenth. That is too few to demand that a rare thing has happened. */
 export const IS_QUICK = Boolean(process.env["BALSA_QUICK"]);

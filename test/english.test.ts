@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { projectFiles } from "../scripts/verify/test/project-files";
+import { projectFiles } from "../scripts/verify/test/project-files.ts";
 
 const ROOT = join(import.meta.dirname, "..");
 

@@ -1,10 +1,10 @@
 /** The flash of a member whose cluster has a long past, or was restored. Its store is empty. */
-import type { Configuration } from "../core/configuration";
-import type { Identity } from "../core/journal/identity";
-import type { Secrets } from "../core/journal/secret";
-import type { Limits } from "../core/limits";
-import { Store } from "../core/store/store";
-import { imageWith } from "../platform/node/member/restored-image";
+import type { Configuration } from "../core/configuration.ts";
+import type { Identity } from "../core/journal/identity.ts";
+import type { Secrets } from "../core/journal/secret.ts";
+import type { Limits } from "../core/limits.ts";
+import { Store } from "../core/store/store.ts";
+import { imageWith } from "../platform/node/member/restored-image.ts";
 
 export interface Age {
 	readonly index: number;

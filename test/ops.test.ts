@@ -14,10 +14,10 @@ import { PodDisruptionBudget } from "kubernetes-models/policy/v1/PodDisruptionBu
 import { ConfigMap } from "kubernetes-models/v1/ConfigMap";
 import { Service } from "kubernetes-models/v1/Service";
 import { parse, parseAllDocuments } from "yaml";
-import { program } from "../host/cli/main";
-import { PROCESS_INPUT } from "../host/terminal/input";
-import { ROOT } from "./docs/references";
-import { ServedCluster } from "./host/gateway/served-cluster";
+import { program } from "../host/cli/main.ts";
+import { PROCESS_INPUT } from "../host/terminal/input.ts";
+import { ROOT } from "./docs/references.ts";
+import { ServedCluster } from "./host/gateway/served-cluster.ts";
 
 const UNPACKED = join(ROOT, "build/prometheus/usr/bin/promtool");
 const PROMTOOL = existsSync(UNPACKED) ? UNPACKED : "promtool";

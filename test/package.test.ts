@@ -16,11 +16,11 @@ import {
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
-import { VERSION } from "../host/paths";
-import { installPackage } from "../scripts/build/package/projects";
-import { Program } from "./boards/program";
-import { BoardsInProcesses } from "./boards-in-processes";
-import { HAS_MOSQUITTO, Mosquitto } from "./host/mqtt/mosquitto";
+import { VERSION } from "../host/paths.ts";
+import { installPackage } from "../scripts/build/package/projects.ts";
+import { Program } from "./boards/program.ts";
+import { BoardsInProcesses } from "./boards-in-processes.ts";
+import { HAS_MOSQUITTO, Mosquitto } from "./host/mqtt/mosquitto.ts";
 
 const ROOT = join(import.meta.dirname, "..");
 const CLUSTER_ID = "8f0c9a3b5d17e642";

@@ -4,8 +4,8 @@
  */
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
-import { CORTEX_M, type Processor, RISCV } from "../host/build/toolchain/processors";
-import { XS } from "../host/paths";
+import { CORTEX_M, type Processor, RISCV } from "../host/build/toolchain/processors.ts";
+import { XS } from "../host/paths.ts";
 
 const hasTools = ({ emulator, tools }: Processor) =>
 	[emulator, `${tools}gcc`, "gcc"].every((tool) => spawnSync(tool, ["--version"]).status === 0);

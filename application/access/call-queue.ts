@@ -2,12 +2,12 @@
  * The queue in which a program's calls wait for a leader, and for the `Client` to have room for another call. The queue
  * allocates no memory.
  */
-import type { Call } from "../../core/client/call";
-import type { Client } from "../../core/client/client";
-import { hurry } from "../../core/client/retry-policy";
-import { TIMEOUT_MS } from "../../core/client/timing";
-import { BUSY, DONE, NO_LEADER, SESSION_LIMIT } from "../../core/reasons";
-import type { Route } from "./host";
+import type { Call } from "../../core/client/call.ts";
+import type { Client } from "../../core/client/client.ts";
+import { hurry } from "../../core/client/retry-policy.ts";
+import { TIMEOUT_MS } from "../../core/client/timing.ts";
+import { BUSY, DONE, NO_LEADER, SESSION_LIMIT } from "../../core/reasons.ts";
+import type { Route } from "./host.ts";
 
 /**
  * The pause before another attempt to open a session while the cluster's session table is full. Frequent attempts help:

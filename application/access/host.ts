@@ -2,11 +2,11 @@
  * What a platform gives to an application that runs beside a node. firmware/application/board.ts is the host on an
  * ESP32, and platform/node/member/application.ts on Node.js.
  */
-import type { Client } from "../../core/client/client";
-import type { Limits } from "../../core/limits";
-import type { Clock, Entropy, Firmware } from "../../core/ports";
-import type { Replica } from "../../core/replica/replica";
-import type { View } from "./view";
+import type { Client } from "../../core/client/client.ts";
+import type { Limits } from "../../core/limits.ts";
+import type { Clock, Entropy, Firmware } from "../../core/ports.ts";
+import type { Replica } from "../../core/replica/replica.ts";
+import type { View } from "./view.ts";
 
 /**
  * How a program's calls reach the leader: through this board's node (member/link.ts), or from a client board

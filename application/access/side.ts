@@ -2,8 +2,8 @@
  * A program runs on one of two sides: beside a member's node (member/side.ts), or as a client that reaches the cluster
  * over the network (remote/side.ts). Jobs and recipes learn all that differs between the two through this interface.
  */
-import type { Caller, Calls } from "./call-queue";
-import type { Entry, View } from "./view";
+import type { Caller, Calls } from "./call-queue.ts";
+import type { Entry, View } from "./view.ts";
 
 /** Read access to all keys in a cluster member's local copy of the store. */
 export interface LocalView extends View {

@@ -3,8 +3,8 @@
  * jobs and recipes know of the store. A member serves a view from its own store (member/copy.ts). A client process
  * fetches it over the network (platform/node/client/remote-view.ts). A view may be behind, but it never goes back.
  */
-import type { Pair } from "../../core/client/keys";
-import { copyOf } from "../../core/client/recipes/names";
+import type { Pair } from "../../core/client/keys.ts";
+import { copyOf } from "../../core/client/recipes/names.ts";
 
 /** Stands for the revision while a local copy of the store cannot be read, for example before it has caught up. */
 export const NO_STATE = -1;

@@ -5,7 +5,7 @@
  * Boards that reach a failing server take turns at retrying, because it may notify the owner of each try despite the
  * error. To stay in step without messages, they all restart their backoff when the number of such boards changes.
  */
-import { doubled } from "../runtime/background-request";
+import { doubled } from "../runtime/background-request.ts";
 
 export const RETRY_MS_MIN = 5000;
 export const RETRY_MS_MAX = 300_000;

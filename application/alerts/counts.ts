@@ -2,8 +2,8 @@
  * How often each problem has occurred lately. The counts are one string, because an object would take much more RAM, and
  * a setting keeps it across restarts. Each item, as in " 3k9zq:b", has the checksum of a problem's id and its count.
  */
-import { crc32c } from "../../core/bytes";
-import { countedBytes } from "../../core/text/problem-report";
+import { crc32c } from "../../core/bytes.ts";
+import { countedBytes } from "../../core/text/problem-report.ts";
 
 /** A count is one digit. */
 const RADIX = 36;

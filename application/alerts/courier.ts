@@ -1,7 +1,7 @@
 /** Hands one post at a time to the platform's HTTP client, and waits for its outcome. */
-import { bytesOf } from "../../core/client/recipes/names";
-import { NO_STATUS, NO_URL, type Post, type Poster, UNDER_WAY } from "./post";
-import type { Url } from "./urls";
+import { bytesOf } from "../../core/client/recipes/names.ts";
+import { NO_STATUS, NO_URL, type Post, type Poster, UNDER_WAY } from "./post.ts";
+import type { Url } from "./urls.ts";
 
 /** The timeout of a post, in case the HTTP client hangs in spite of its own timeouts. */
 const POST_MS_MAX = 60_000;

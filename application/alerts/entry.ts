@@ -12,7 +12,7 @@
  * active, and otherwise an end. A board stores UNCERTAIN before it sends an end. If it dies right after sending, the
  * other boards therefore still notify the owner when the problem returns.
  */
-import type { Problem } from "../../core/wire/problems";
+import type { Problem } from "../../core/wire/problems.ts";
 
 // The states that say which posts about a problem have been sent. Each value is the character that marks the
 // state in the store (shards.ts).

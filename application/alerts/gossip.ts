@@ -9,18 +9,18 @@
  *
  * A board that misses a line, for example because it is off, sends the post itself. So none is lost.
  */
-import { textFrom } from "../../core/bytes";
-import type { Call } from "../../core/client/call";
-import type { Client } from "../../core/client/client";
-import { bytesOf } from "../../core/client/recipes/names";
-import { DONE } from "../../core/reasons";
-import { OPERATION_GOSSIP } from "../../core/wire/client-messages";
-import { MEMBER_HEAD_BYTES, RELAYED_BYTES_MAX } from "../../core/wire/problems";
-import { RelayRequest } from "../problems/reporter";
-import { reportBytesAt } from "../problems/silences";
-import { LOOK_MS, type Runtime } from "../runtime/runtime";
-import { type Entry, type State, UNSENT } from "./entry";
-import type { Ledger } from "./ledger";
+import { textFrom } from "../../core/bytes.ts";
+import type { Call } from "../../core/client/call.ts";
+import type { Client } from "../../core/client/client.ts";
+import { bytesOf } from "../../core/client/recipes/names.ts";
+import { DONE } from "../../core/reasons.ts";
+import { OPERATION_GOSSIP } from "../../core/wire/client-messages.ts";
+import { MEMBER_HEAD_BYTES, RELAYED_BYTES_MAX } from "../../core/wire/problems.ts";
+import { RelayRequest } from "../problems/reporter.ts";
+import { reportBytesAt } from "../problems/silences.ts";
+import { LOOK_MS, type Runtime } from "../runtime/runtime.ts";
+import { type Entry, type State, UNSENT } from "./entry.ts";
+import type { Ledger } from "./ledger.ts";
 
 const ENDED = "-";
 /**

@@ -2,11 +2,11 @@
  * The sign of life, which says that all is well. Each board posts its own, because agreeing on one sender would need a
  * write to the store for each.
  */
-import { doubled } from "../runtime/background-request";
-import { FAILING_MS, RETRY_MS_MAX } from "./backoff";
-import type { Courier } from "./courier";
-import { isDelivered, type Post } from "./post";
-import type { Url } from "./urls";
+import { doubled } from "../runtime/background-request.ts";
+import { FAILING_MS, RETRY_MS_MAX } from "./backoff.ts";
+import type { Courier } from "./courier.ts";
+import { isDelivered, type Post } from "./post.ts";
+import type { Url } from "./urls.ts";
 
 const PERIOD_MS = 300_000;
 

@@ -7,8 +7,8 @@
  *    Balsa's own problems stays one occurrence until its end is posted, unless the owner has acknowledged it.
  * 2. Only delivered posts count towards the limit (pace.ts). Failed posts back off until one succeeds (backoff.ts).
  */
-import { type Problem, THE_SITE } from "../../core/wire/problems";
-import { Backoff } from "./backoff";
+import { type Problem, THE_SITE } from "../../core/wire/problems.ts";
+import { Backoff } from "./backoff.ts";
 import {
 	END_MS,
 	Entry,
@@ -21,9 +21,9 @@ import {
 	type Status,
 	UNCERTAIN,
 	UNSENT,
-} from "./entry";
-import { isPromised, Pace } from "./pace";
-import { isDelivered, mayHaveArrived, NO_URL, tidy } from "./post";
+} from "./entry.ts";
+import { isPromised, Pace } from "./pace.ts";
+import { isDelivered, mayHaveArrived, NO_URL, tidy } from "./post.ts";
 
 /** Above this many tracked problems, the ledger forgets those that are neither active nor recorded in the store. */
 const ENTRIES_MAX = 32;

@@ -6,9 +6,9 @@
  * lasts for ten such occurrences and for the beginnings of ten alarms that turn out to chatter. All other posts share
  * a bucket, into which some may reach deeper than others (DEPTH). That makes at most 120 + 54 + 72 posts a day.
  */
-import { TokenBucket } from "../runtime/token-bucket";
-import { countIn, headOf, lowered, withCount } from "./counts";
-import { DAY_MS, type Entry, type Kind, STANDING_MS, UNSENT } from "./entry";
+import { TokenBucket } from "../runtime/token-bucket.ts";
+import { countIn, headOf, lowered, withCount } from "./counts.ts";
+import { DAY_MS, type Entry, type Kind, STANDING_MS, UNSENT } from "./entry.ts";
 
 /** For yesterday and today together, so that it holds for any 24 hours. */
 const ALLOWANCE = 120;

@@ -1,5 +1,5 @@
 /** An alert's HTTP post: its body, the interface that sends it, and its outcome. */
-import { relayed } from "../../core/text/problem-report";
+import { relayed } from "../../core/text/problem-report.ts";
 
 /** The JSON body of an alert, which a board sends by HTTP POST to the user's URL. */
 export interface Post {

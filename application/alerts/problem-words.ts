@@ -1,5 +1,5 @@
 /** The everyday words for each problem code (core/wire/problems.ts), for alerts, events and the web page. */
-import { type ListedCode, THE_SITE } from "../../core/wire/problems";
+import { type ListedCode, THE_SITE } from "../../core/wire/problems.ts";
 
 /**
  * @param phrase the words after the problem's name. If they end with a colon, a post adds the problem's text

@@ -11,10 +11,10 @@
  * The store brings the URLs to each member, also to one that joins later. Decrypting them takes the cluster key.
  */
 
-import { textFrom } from "../../core/bytes";
-import { bytesOf } from "../../core/client/recipes/names";
-import type { Cipher } from "../../core/ports";
-import { NOTE_OVERHEAD_BYTES, openNote, sealNote } from "../../core/secure/sealed-note";
+import { textFrom } from "../../core/bytes.ts";
+import { bytesOf } from "../../core/client/recipes/names.ts";
+import type { Cipher } from "../../core/ports.ts";
+import { NOTE_OVERHEAD_BYTES, openNote, sealNote } from "../../core/secure/sealed-note.ts";
 
 export type Purpose = "problems" | "alive";
 export const URLS = "balsa/alerts/url/";

@@ -3,11 +3,11 @@
  * last posted, and the posts and alarms of the site that the store has not recorded. A board may not know the date, so
  * times are measured in its total uptime over all boots.
  */
-import type { Host } from "../access/host";
-import type { SavedAlarms } from "../problems/saved-alarms";
-import { type Entry, UNSENT } from "./entry";
-import type { Ledger } from "./ledger";
-import type { SavedPace } from "./pace";
+import type { Host } from "../access/host.ts";
+import type { SavedAlarms } from "../problems/saved-alarms.ts";
+import { type Entry, UNSENT } from "./entry.ts";
+import type { Ledger } from "./ledger.ts";
+import type { SavedPace } from "./pace.ts";
 
 const CLOCK = "alertsClock";
 const MEMO = "alertsMemo";

@@ -2,33 +2,33 @@
  * Sends posts about the site's problems, and a heartbeat. Every member runs a sender. To avoid duplicates, the boards take
  * turns (turns.ts), and each post about a problem is recorded in the store (shards.ts).
  */
-import { bytesOf } from "../../core/client/recipes/names";
-import { DONE } from "../../core/reasons";
-import type { Finding, Problem } from "../../core/wire/problems";
-import { NO_STATE, type View } from "../access/view";
-import { Cluster } from "../cluster";
-import { clusterKeysOf, memberIdsOf } from "../member/roster";
-import { SavedKeys } from "../member/saved-keys";
-import { ProblemList, type Reminders } from "../problems/list";
-import { bootDelayMsOf, OWN_ALARM } from "../problems/reporting";
-import { SavedAlarms } from "../problems/saved-alarms";
-import { Writer } from "../problems/writer";
-import { NONE } from "../runtime/findings";
-import { type Activity, LOOK_MS, type Runtime } from "../runtime/runtime";
-import { RETRY_MS_MIN } from "./backoff";
-import { Courier } from "./courier";
-import { END_MS, type Entry, isSent, type Kind, SEEN, type Status, UNCERTAIN, UNSENT } from "./entry";
-import { Gossip } from "./gossip";
-import { Heartbeat } from "./heartbeat";
-import { Ledger } from "./ledger";
-import { blamesServer, isDelivered, NO_STATUS, NO_URL, outcomeText, type Poster } from "./post";
-import { URLS } from "./records";
-import { SavedAlertState } from "./saved-state";
-import { Shards } from "./shards";
-import { Trial } from "./trial";
-import { Turns } from "./turns";
-import { UNREADABLE, Url } from "./urls";
-import { type AlertOptions, checkAlertOptions, Wording } from "./wording";
+import { bytesOf } from "../../core/client/recipes/names.ts";
+import { DONE } from "../../core/reasons.ts";
+import type { Finding, Problem } from "../../core/wire/problems.ts";
+import { NO_STATE, type View } from "../access/view.ts";
+import { Cluster } from "../cluster.ts";
+import { clusterKeysOf, memberIdsOf } from "../member/roster.ts";
+import { SavedKeys } from "../member/saved-keys.ts";
+import { ProblemList, type Reminders } from "../problems/list.ts";
+import { bootDelayMsOf, OWN_ALARM } from "../problems/reporting.ts";
+import { SavedAlarms } from "../problems/saved-alarms.ts";
+import { Writer } from "../problems/writer.ts";
+import { NONE } from "../runtime/findings.ts";
+import { type Activity, LOOK_MS, type Runtime } from "../runtime/runtime.ts";
+import { RETRY_MS_MIN } from "./backoff.ts";
+import { Courier } from "./courier.ts";
+import { END_MS, type Entry, isSent, type Kind, SEEN, type Status, UNCERTAIN, UNSENT } from "./entry.ts";
+import { Gossip } from "./gossip.ts";
+import { Heartbeat } from "./heartbeat.ts";
+import { Ledger } from "./ledger.ts";
+import { blamesServer, isDelivered, NO_STATUS, NO_URL, outcomeText, type Poster } from "./post.ts";
+import { URLS } from "./records.ts";
+import { SavedAlertState } from "./saved-state.ts";
+import { Shards } from "./shards.ts";
+import { Trial } from "./trial.ts";
+import { Turns } from "./turns.ts";
+import { UNREADABLE, Url } from "./urls.ts";
+import { type AlertOptions, checkAlertOptions, Wording } from "./wording.ts";
 
 /** The pause between two pieces of the sender's work, which lets the Raft node run. */
 const STEP_MS = 7;

@@ -8,15 +8,15 @@
  * stays in RAM, and is shared through the leader (gossip.ts).
  */
 
-import { bytesOf } from "../../core/client/recipes/names";
-import type { Host } from "../access/host";
-import { NO_STATE, type View } from "../access/view";
-import { isInherited } from "../member/inherited";
-import type { Writer } from "../problems/writer";
-import { textOf } from "../runtime/data";
-import { END_MS, type Entry, isSent, type State, UNCERTAIN, UNSENT } from "./entry";
-import type { Ledger } from "./ledger";
-import { POSTED } from "./records";
+import { bytesOf } from "../../core/client/recipes/names.ts";
+import type { Host } from "../access/host.ts";
+import { NO_STATE, type View } from "../access/view.ts";
+import { isInherited } from "../member/inherited.ts";
+import type { Writer } from "../problems/writer.ts";
+import { textOf } from "../runtime/data.ts";
+import { END_MS, type Entry, isSent, type State, UNCERTAIN, UNSENT } from "./entry.ts";
+import type { Ledger } from "./ledger.ts";
+import { POSTED } from "./records.ts";
 
 /** A shard may stay unchanged for years, so only the usual step of a recovery shows that it is inherited. */
 const JUMP_MIN = 1_000_000_000;

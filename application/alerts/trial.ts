@@ -1,11 +1,11 @@
 /** The trial message. `balsa alerts` asks for it in a key, and the board that sends it answers there (records.ts). */
-import { bytesOf } from "../../core/client/recipes/names";
-import type { View } from "../access/view";
-import type { Courier } from "./courier";
-import { NO_URL, type Post } from "./post";
-import { TRIAL } from "./records";
-import type { Url } from "./urls";
-import { WatchedKey } from "./watched-key";
+import { bytesOf } from "../../core/client/recipes/names.ts";
+import type { View } from "../access/view.ts";
+import type { Courier } from "./courier.ts";
+import { NO_URL, type Post } from "./post.ts";
+import { TRIAL } from "./records.ts";
+import type { Url } from "./urls.ts";
+import { WatchedKey } from "./watched-key.ts";
 
 interface Request {
 	readonly url: Url;

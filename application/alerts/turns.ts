@@ -2,18 +2,18 @@
  * The boards take turns at each post, so that usually only one sends it. A board waits for each member with a lower id that
  * can post. It learns from the store, or from the leader, if one of them has sent the post meanwhile.
  */
-import { bytesOf } from "../../core/client/recipes/names";
-import { DONE } from "../../core/reasons";
-import type { Problem } from "../../core/wire/problems";
-import type { Host } from "../access/host";
-import type { View } from "../access/view";
-import { isWitness, memberIdsOf } from "../member/roster";
-import type { Writer } from "../problems/writer";
-import { NONE } from "../runtime/findings";
-import type { Entry } from "./entry";
-import { SENDERS } from "./records";
-import { UNREADABLE } from "./urls";
-import { WatchedKey } from "./watched-key";
+import { bytesOf } from "../../core/client/recipes/names.ts";
+import { DONE } from "../../core/reasons.ts";
+import type { Problem } from "../../core/wire/problems.ts";
+import type { Host } from "../access/host.ts";
+import type { View } from "../access/view.ts";
+import { isWitness, memberIdsOf } from "../member/roster.ts";
+import type { Writer } from "../problems/writer.ts";
+import { NONE } from "../runtime/findings.ts";
+import type { Entry } from "./entry.ts";
+import { SENDERS } from "./records.ts";
+import { UNREADABLE } from "./urls.ts";
+import { WatchedKey } from "./watched-key.ts";
 
 const TURN_MS = 30_000;
 /** The turn of a board that cannot decrypt a URL. It may have got a new one, or be able to use the other. */

@@ -2,12 +2,12 @@
  * A webhook URL to which posts are sent. It is kept encrypted in the store, and a board reads and decrypts
  * it whenever it changes.
  */
-import { keyOf } from "../../core/client/recipes/names";
-import type { Entropy } from "../../core/ports";
-import { CURRENT, type Keys, NO_KEY } from "../../core/secure/keys";
-import type { SavedKeys } from "../member/saved-keys";
-import type { Writer } from "../problems/writer";
-import { openUrl, type Purpose, sealUrl, URLS } from "./records";
+import { keyOf } from "../../core/client/recipes/names.ts";
+import type { Entropy } from "../../core/ports.ts";
+import { CURRENT, type Keys, NO_KEY } from "../../core/secure/keys.ts";
+import type { SavedKeys } from "../member/saved-keys.ts";
+import type { Writer } from "../problems/writer.ts";
+import { openUrl, type Purpose, sealUrl, URLS } from "./records.ts";
 
 /** The text of the alarm of a board that cannot decrypt a URL. */
 export const UNREADABLE = "a URL is sealed with another cluster key; set it again with `balsa alerts`";

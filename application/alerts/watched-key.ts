@@ -1,7 +1,7 @@
 /** A key of the store whose text is read only when it changes. */
-import { bytesOf } from "../../core/client/recipes/names";
-import type { View } from "../access/view";
-import { textOf } from "../runtime/data";
+import { bytesOf } from "../../core/client/recipes/names.ts";
+import type { View } from "../access/view.ts";
+import { textOf } from "../runtime/data.ts";
 
 export class WatchedKey {
 	readonly key: Uint8Array;

@@ -1,10 +1,10 @@
 /** The options of `sendAlerts`, and the wording of its alert messages. */
-import { relayed } from "../../core/text/problem-report";
-import { type Problem, THE_SITE } from "../../core/wire/problems";
-import { checkOptions } from "../runtime/data";
-import type { Kind } from "./entry";
-import { flat, type Post, tidy } from "./post";
-import { phraseOf } from "./problem-words";
+import { relayed } from "../../core/text/problem-report.ts";
+import { type Problem, THE_SITE } from "../../core/wire/problems.ts";
+import { checkOptions } from "../runtime/data.ts";
+import type { Kind } from "./entry.ts";
+import { flat, type Post, tidy } from "./post.ts";
+import { phraseOf } from "./problem-words.ts";
 
 /** The options of `sendAlerts`. With `site` or `boards`, messages have everyday words instead of codes. */
 export interface AlertOptions {

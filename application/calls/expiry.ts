@@ -13,16 +13,16 @@
  * the grant and its recording go on even if the put fails, and a sleep or a planned restart waits for both.
  */
 
-import { RECEIPTS, spellingOf } from "../../core/client/keys";
-import { timeToLive } from "../../core/client/leases";
-import { bytesOf } from "../../core/client/recipes/names";
-import { grant } from "../../core/client/store-calls";
-import type { Entry } from "../access/view";
-import { DRIFT } from "../job/lease";
-import { bytesOfKept, type Kept } from "../runtime/data";
-import type { Activity, Runtime } from "../runtime/runtime";
-import { Put, promise } from "./promised";
-import { ignoring, OUTLASTING, Wait } from "./waiting";
+import { RECEIPTS, spellingOf } from "../../core/client/keys.ts";
+import { timeToLive } from "../../core/client/leases.ts";
+import { bytesOf } from "../../core/client/recipes/names.ts";
+import { grant } from "../../core/client/store-calls.ts";
+import type { Entry } from "../access/view.ts";
+import { DRIFT } from "../job/lease.ts";
+import { bytesOfKept, type Kept } from "../runtime/data.ts";
+import type { Activity, Runtime } from "../runtime/runtime.ts";
+import { Put, promise } from "./promised.ts";
+import { ignoring, OUTLASTING, Wait } from "./waiting.ts";
 
 /** The longest time to live of a value: a year. */
 export const TTL_SECONDS_MAX = 31_536_000;

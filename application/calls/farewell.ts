@@ -4,10 +4,10 @@
  * (core/store/sessions.ts).
  */
 
-import type { RemoteLink } from "../remote/link";
-import type { Runtime } from "../runtime/runtime";
-import { isGranting } from "./expiry";
-import { promise } from "./promised";
+import type { RemoteLink } from "../remote/link.ts";
+import type { Runtime } from "../runtime/runtime.ts";
+import { isGranting } from "./expiry.ts";
+import { promise } from "./promised.ts";
 
 /** The longest time for which the board delays its sleep while the cluster closes the board's session. */
 const FAREWELL_MS = 1000;

@@ -1,8 +1,8 @@
 /** The calls of `Cluster` for a state machine of one's own. */
-import { propose } from "../../core/client/commands";
-import { bytesFrom, type CallOptions, checkCall, type Data, withoutIndex } from "../runtime/data";
-import type { Runtime } from "../runtime/runtime";
-import { promise } from "./promised";
+import { propose } from "../../core/client/commands.ts";
+import { bytesFrom, type CallOptions, checkCall, type Data, withoutIndex } from "../runtime/data.ts";
+import type { Runtime } from "../runtime/runtime.ts";
+import { promise } from "./promised.ts";
 
 export function sendCommand(runtime: Runtime, command: Data, options: CallOptions): Promise<number> {
 	const bytes = bytesFrom(command, "the command");

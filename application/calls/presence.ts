@@ -1,18 +1,18 @@
 /** Restores this board's ephemeral keys (keys tied to its lease) whenever one is missing from its copy of the store. */
-import { compare } from "../../core/bytes";
-import type { Call } from "../../core/client/call";
-import type { Client } from "../../core/client/client";
-import { COMMAND_OVERHEAD_BYTES } from "../../core/client/limits";
-import { nextKey } from "../../core/client/recipes/names";
-import { transact } from "../../core/client/store-calls";
-import { TransactionBuilder } from "../../core/client/transaction-builder";
-import { TRANSACTION } from "../../core/command";
-import { EQUAL, TARGET_MOD_REVISION } from "../../core/program";
-import { DONE, LEASE_NOT_FOUND } from "../../core/reasons";
-import type { View } from "../access/view";
-import { Lease } from "../job/lease";
-import { BackgroundRequest, doubled } from "../runtime/background-request";
-import type { Activity, Runtime } from "../runtime/runtime";
+import { compare } from "../../core/bytes.ts";
+import type { Call } from "../../core/client/call.ts";
+import type { Client } from "../../core/client/client.ts";
+import { COMMAND_OVERHEAD_BYTES } from "../../core/client/limits.ts";
+import { nextKey } from "../../core/client/recipes/names.ts";
+import { transact } from "../../core/client/store-calls.ts";
+import { TransactionBuilder } from "../../core/client/transaction-builder.ts";
+import { TRANSACTION } from "../../core/command.ts";
+import { EQUAL, TARGET_MOD_REVISION } from "../../core/program.ts";
+import { DONE, LEASE_NOT_FOUND } from "../../core/reasons.ts";
+import type { View } from "../access/view.ts";
+import { Lease } from "../job/lease.ts";
+import { BackgroundRequest, doubled } from "../runtime/background-request.ts";
+import type { Activity, Runtime } from "../runtime/runtime.ts";
 
 const SECONDS = 10;
 /**

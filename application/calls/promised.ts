@@ -6,16 +6,16 @@
  *   - It holds no `Uint8Array` (see `kept` in data.ts).
  *   - It drops its promise's function `reject`, and fails by resolving with a rejected promise.
  */
-import type { Call } from "../../core/client/call";
-import type { Client } from "../../core/client/client";
-import type { Verb } from "../../core/client/recipes/driver";
-import { TRANSACTION } from "../../core/command";
-import { BUSY, DONE, KEY_NOT_FOUND, LEASE_NOT_FOUND, OUTCOME_UNKNOWN } from "../../core/reasons";
-import { Request } from "../access/call-queue";
-import { bytesOfKept, type Kept, textOf, valueAs } from "../runtime/data";
-import { CLOSED, ClusterError, isPassing } from "../runtime/errors";
-import type { Activity, Runtime } from "../runtime/runtime";
-import { Presence, type Wish } from "./presence";
+import type { Call } from "../../core/client/call.ts";
+import type { Client } from "../../core/client/client.ts";
+import type { Verb } from "../../core/client/recipes/driver.ts";
+import { TRANSACTION } from "../../core/command.ts";
+import { BUSY, DONE, KEY_NOT_FOUND, LEASE_NOT_FOUND, OUTCOME_UNKNOWN } from "../../core/reasons.ts";
+import { Request } from "../access/call-queue.ts";
+import { bytesOfKept, type Kept, textOf, valueAs } from "../runtime/data.ts";
+import { CLOSED, ClusterError, isPassing } from "../runtime/errors.ts";
+import type { Activity, Runtime } from "../runtime/runtime.ts";
+import { Presence, type Wish } from "./presence.ts";
 
 /** The most requests to the cluster that the program may have pending at once. */
 export const CALLS_MAX = 8;

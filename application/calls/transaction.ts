@@ -1,12 +1,19 @@
 /** Encodes the object that an application gives to `Cluster.transaction` in the store's format (core/program.ts). */
-import { COMMAND_OVERHEAD_BYTES } from "../../core/client/limits";
-import { TransactionBuilder } from "../../core/client/transaction-builder";
-import type { Limits } from "../../core/limits";
-import { EQUAL, HEADER_INTEGERS, LESS, TARGET_CREATE_REVISION, TARGET_VALUE, TARGET_VERSION } from "../../core/program";
-import { DONE } from "../../core/reasons";
-import { Campaign, type Leadership } from "../job/campaign";
-import { checkOptions, type Data, keyFrom, valueFrom } from "../runtime/data";
-import { ClusterError } from "../runtime/errors";
+import { COMMAND_OVERHEAD_BYTES } from "../../core/client/limits.ts";
+import { TransactionBuilder } from "../../core/client/transaction-builder.ts";
+import type { Limits } from "../../core/limits.ts";
+import {
+	EQUAL,
+	HEADER_INTEGERS,
+	LESS,
+	TARGET_CREATE_REVISION,
+	TARGET_VALUE,
+	TARGET_VERSION,
+} from "../../core/program.ts";
+import { DONE } from "../../core/reasons.ts";
+import { Campaign, type Leadership } from "../job/campaign.ts";
+import { checkOptions, type Data, keyFrom, valueFrom } from "../runtime/data.ts";
+import { ClusterError } from "../runtime/errors.ts";
 
 /** The conditions and changes of `Cluster.transaction`. Each field is optional. */
 export interface Transaction {

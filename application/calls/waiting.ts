@@ -5,18 +5,18 @@
  * In the XS engine, each suspended async function and each `catch` of a promise holds dozens of a board's few memory
  * slots, so keep the chains of calls short. test/platform/qemu/call-memory.test.ts has the bounds.
  */
-import type { Call } from "../../core/client/call";
-import type { Client } from "../../core/client/client";
-import type { Verb } from "../../core/client/recipes/driver";
-import { endOf, nextKey } from "../../core/client/recipes/names";
-import { COUNT_ONLY } from "../../core/range-flags";
-import { BUSY, CONFLICT, DONE, OUTCOME_UNKNOWN } from "../../core/reasons";
-import { PAGE_PAIR, PageReader } from "../../core/wire/page";
-import { type Entry, entryAt } from "../access/view";
-import { type CallOptions, timeoutFrom } from "../runtime/data";
-import { CANCELLED, CLOSED, ClusterError, isPassing, TIMEOUT } from "../runtime/errors";
-import type { Activity, Runtime } from "../runtime/runtime";
-import { CALLS_MAX, Promised } from "./promised";
+import type { Call } from "../../core/client/call.ts";
+import type { Client } from "../../core/client/client.ts";
+import type { Verb } from "../../core/client/recipes/driver.ts";
+import { endOf, nextKey } from "../../core/client/recipes/names.ts";
+import { COUNT_ONLY } from "../../core/range-flags.ts";
+import { BUSY, CONFLICT, DONE, OUTCOME_UNKNOWN } from "../../core/reasons.ts";
+import { PAGE_PAIR, PageReader } from "../../core/wire/page.ts";
+import { type Entry, entryAt } from "../access/view.ts";
+import { type CallOptions, timeoutFrom } from "../runtime/data.ts";
+import { CANCELLED, CLOSED, ClusterError, isPassing, TIMEOUT } from "../runtime/errors.ts";
+import type { Activity, Runtime } from "../runtime/runtime.ts";
+import { CALLS_MAX, Promised } from "./promised.ts";
 
 /** The pause before a call is repeated while the cluster is unavailable. */
 const PAUSE_MS = 250;

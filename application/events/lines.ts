@@ -15,7 +15,7 @@
  * `begin` and `end` are stamps: a serial number, a dot, and the seconds since 1970 (0 if unknown), both in base 36.
  */
 
-import { OWN_ALARM } from "../problems/reporting";
+import { OWN_ALARM } from "../problems/reporting.ts";
 
 export const EVENTS = "balsa/alerts/events/";
 export const SHARDS = 4;

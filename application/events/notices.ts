@@ -3,9 +3,9 @@
  * its own events, so it can keep them while it has no leader. Any board may write a shared problem: a silent board, or
  * a problem of the whole site.
  */
-import { decodeReport, encodeReport } from "../../core/text/problem-report";
-import { PROBLEM_CODES, type Problem, THE_SITE } from "../../core/wire/problems";
-import { bootDelayMsOf, OWN_ALARM } from "../problems/reporting";
+import { decodeReport, encodeReport } from "../../core/text/problem-report.ts";
+import { PROBLEM_CODES, type Problem, THE_SITE } from "../../core/wire/problems.ts";
+import { bootDelayMsOf, OWN_ALARM } from "../problems/reporting.ts";
 import {
 	type Cause,
 	isAlarm,
@@ -16,7 +16,7 @@ import {
 	STANDING,
 	STOPPED,
 	serialOf,
-} from "./lines";
+} from "./lines.ts";
 
 /**
  * The most unwritten events that a board buffers in each of three classes: alarms, other problems, and other events.

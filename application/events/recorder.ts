@@ -3,23 +3,23 @@
  * list's keys (the shards) has changed since the board read them. So no event is listed twice, whether two boards
  * notice it or an answer is lost.
  */
-import type { Call } from "../../core/client/call";
-import type { Client } from "../../core/client/client";
-import { bytesOf, keyOf } from "../../core/client/recipes/names";
-import { TRANSACTION } from "../../core/command";
-import { TARGET_MOD_REVISION } from "../../core/program";
-import { DONE } from "../../core/reasons";
-import { type Problem, THE_SITE } from "../../core/wire/problems";
-import { NO_STATE, type View } from "../access/view";
-import { Draft } from "../calls/transaction";
-import { Cluster } from "../cluster";
-import { memberIdsOf } from "../member/roster";
-import { type EventList, ProblemList } from "../problems/list";
-import { BackgroundRequest } from "../runtime/background-request";
-import { textOf } from "../runtime/data";
-import { type Activity, LOOK_MS, type Runtime } from "../runtime/runtime";
-import { TokenBucket } from "../runtime/token-bucket";
-import type { Keeper } from "../time/keeper";
+import type { Call } from "../../core/client/call.ts";
+import type { Client } from "../../core/client/client.ts";
+import { bytesOf, keyOf } from "../../core/client/recipes/names.ts";
+import { TRANSACTION } from "../../core/command.ts";
+import { TARGET_MOD_REVISION } from "../../core/program.ts";
+import { DONE } from "../../core/reasons.ts";
+import { type Problem, THE_SITE } from "../../core/wire/problems.ts";
+import { NO_STATE, type View } from "../access/view.ts";
+import { Draft } from "../calls/transaction.ts";
+import { Cluster } from "../cluster.ts";
+import { memberIdsOf } from "../member/roster.ts";
+import { type EventList, ProblemList } from "../problems/list.ts";
+import { BackgroundRequest } from "../runtime/background-request.ts";
+import { textOf } from "../runtime/data.ts";
+import { type Activity, LOOK_MS, type Runtime } from "../runtime/runtime.ts";
+import { TokenBucket } from "../runtime/token-bucket.ts";
+import type { Keeper } from "../time/keeper.ts";
 import {
 	CHANGE,
 	EVENTS,
@@ -31,10 +31,10 @@ import {
 	SHARDS,
 	STANDING,
 	stampOf,
-} from "./lines";
-import { type Notice, Notices } from "./notices";
-import { bytesOfLines, type Edit, lastSerialOf, linesOf, REPEATS, type Shards, withChange, withLine } from "./room";
-import { Takeovers } from "./takeovers";
+} from "./lines.ts";
+import { type Notice, Notices } from "./notices.ts";
+import { bytesOfLines, type Edit, lastSerialOf, linesOf, REPEATS, type Shards, withChange, withLine } from "./room.ts";
+import { Takeovers } from "./takeovers.ts";
 
 /**
  * The rate limit for storing events: a burst of this many writes, and then one per PAUSE_MS. An event that keeps

@@ -12,8 +12,8 @@
  *
  * Any two lines fit into a shard, so the last class is never evicted.
  */
-import { bytesOf } from "../../core/client/recipes/names";
-import { isAlarm, isSameSubject, type Line, repeatIn, SHARD_BYTES, STANDING, serialOf, textOfLine } from "./lines";
+import { bytesOf } from "../../core/client/recipes/names.ts";
+import { isAlarm, isSameSubject, type Line, repeatIn, SHARD_BYTES, STANDING, serialOf, textOfLine } from "./lines.ts";
 
 /** How many repeats of one event are kept when the list of events is full. Older repeats are evicted first. */
 export const REPEATS = 3;

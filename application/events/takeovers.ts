@@ -2,12 +2,12 @@
  * Detects a takeover (failover): this board has got a job for which it had to wait. A job that it gets at once, or
  * holds only for a moment, is routine: two pumps that alternate would otherwise fill the list of events.
  */
-import { isSharing } from "../../core/client/keys";
-import type { Campaign } from "../job/campaign";
-import { textOf } from "../runtime/data";
-import type { Activity } from "../runtime/runtime";
-import { TAKEOVER } from "./lines";
-import type { Notices } from "./notices";
+import { isSharing } from "../../core/client/keys.ts";
+import type { Campaign } from "../job/campaign.ts";
+import { textOf } from "../runtime/data.ts";
+import type { Activity } from "../runtime/runtime.ts";
+import { TAKEOVER } from "./lines.ts";
+import type { Notices } from "./notices.ts";
 
 const MOMENT_MS = 2000;
 

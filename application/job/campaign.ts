@@ -12,24 +12,24 @@
  * A subclass with its own `turn` may also run the job without these conditions, and then without a fencing token
  * (lone-campaign.ts).
  */
-import { compare } from "../../core/bytes";
-import { WAITER_BYTES } from "../../core/client/keys";
-import type { Limits } from "../../core/limits";
-import { CALLBACK_START, CALLBACK_STOP } from "../../core/text/thrown";
-import type { Finding } from "../../core/wire/problems";
-import { checkRange } from "../runtime/data";
-import { CLOSED, ClusterError, guarded } from "../runtime/errors";
-import { plus } from "../runtime/findings";
-import type { Activity, Runtime } from "../runtime/runtime";
-import { type Failure, noteFailure } from "./failures";
-import { Fitness } from "./fitness";
-import { LEASE_SECONDS, SECONDS_MAX } from "./lease";
-import { type Output, type OutputOptions, Outputs } from "./output";
-import type { Place } from "./place";
-import { restProblem } from "./rests";
-import { SavedFaults } from "./saved-faults";
-import { guardStop } from "./stop-guard";
-import { isOnTrial } from "./trial";
+import { compare } from "../../core/bytes.ts";
+import { WAITER_BYTES } from "../../core/client/keys.ts";
+import type { Limits } from "../../core/limits.ts";
+import { CALLBACK_START, CALLBACK_STOP } from "../../core/text/thrown.ts";
+import type { Finding } from "../../core/wire/problems.ts";
+import { checkRange } from "../runtime/data.ts";
+import { CLOSED, ClusterError, guarded } from "../runtime/errors.ts";
+import { plus } from "../runtime/findings.ts";
+import type { Activity, Runtime } from "../runtime/runtime.ts";
+import { type Failure, noteFailure } from "./failures.ts";
+import { Fitness } from "./fitness.ts";
+import { LEASE_SECONDS, SECONDS_MAX } from "./lease.ts";
+import { type Output, type OutputOptions, Outputs } from "./output.ts";
+import type { Place } from "./place.ts";
+import { restProblem } from "./rests.ts";
+import { SavedFaults } from "./saved-faults.ts";
+import { guardStop } from "./stop-guard.ts";
+import { isOnTrial } from "./trial.ts";
 
 const CAUSE_LENGTH_MAX = 32;
 const JOB_SECONDS_MIN = 2;

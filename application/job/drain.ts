@@ -8,15 +8,15 @@
  * So a drained board never waits behind a holder, and two of them cannot pass a job back and forth. The other boards need
  * not know who drains, because this one only deletes and writes its own key, as after a fault.
  */
-import type { Call } from "../../core/client/call";
-import type { Client } from "../../core/client/client";
-import { EXCLUDING, spelledLease } from "../../core/client/keys";
-import { DONE } from "../../core/reasons";
-import { OPERATION_LEASE } from "../../core/wire/client-messages";
-import { NO_STATE } from "../access/view";
-import { BackgroundRequest } from "../runtime/background-request";
-import { DRIFT, type Lease } from "./lease";
-import { isSimulated, waitersIn } from "./waiters";
+import type { Call } from "../../core/client/call.ts";
+import type { Client } from "../../core/client/client.ts";
+import { EXCLUDING, spelledLease } from "../../core/client/keys.ts";
+import { DONE } from "../../core/reasons.ts";
+import { OPERATION_LEASE } from "../../core/wire/client-messages.ts";
+import { NO_STATE } from "../access/view.ts";
+import { BackgroundRequest } from "../runtime/background-request.ts";
+import { DRIFT, type Lease } from "./lease.ts";
+import { isSimulated, waitersIn } from "./waiters.ts";
 
 /** The queue must stay empty for this long, so that the other boards come first when all return from an outage. */
 const EMPTY_MS = 500;

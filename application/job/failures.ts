@@ -1,9 +1,9 @@
 /** Finds a job that keeps failing to start. */
-import type { Finding } from "../../core/wire/problems";
-import { textOf } from "../runtime/data";
-import { indexOfSource, keepSource, type ProblemSource, sourcesOf } from "../runtime/problem-sources";
-import type { Runtime } from "../runtime/runtime";
-import { firstWaiter } from "./waiters";
+import type { Finding } from "../../core/wire/problems.ts";
+import { textOf } from "../runtime/data.ts";
+import { indexOfSource, keepSource, type ProblemSource, sourcesOf } from "../runtime/problem-sources.ts";
+import type { Runtime } from "../runtime/runtime.ts";
+import { firstWaiter } from "./waiters.ts";
 
 /** A failed job counts as recovered once a board has held it this much longer than it ran before its last failure. */
 const RUNS_MS = 10_000;

@@ -6,10 +6,10 @@
  *   [222,0,[[2175060653,0,4,"seal",111,40718]]]     a number in place of a text is the checksum of a line's text
  *   111 2175060653 the seal leaks
  */
-import { crc32c, utf8Of } from "../../core/bytes";
-import { FIRMWARE_RUNNING } from "../../core/ports";
-import type { Host } from "../access/host";
-import { isOnTrial } from "./trial";
+import { crc32c, utf8Of } from "../../core/bytes.ts";
+import { FIRMWARE_RUNNING } from "../../core/ports.ts";
+import type { Host } from "../access/host.ts";
+import { isOnTrial } from "./trial.ts";
 
 export const SETTING = "faults";
 /** A value must fit into the free part of one page of NVS, which has 4 KB and may still hold the old value. */

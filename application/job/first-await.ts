@@ -6,9 +6,9 @@
  *   pump.write(true); cluster.put(…);                                 the error ends nothing
  *   for (;;) { fan.write(1); await sleep(…); await cluster.put(…); fan.write(0); … }      it may end the writer
  */
-import type { Activity, Runtime } from "../runtime/runtime";
-import { Watcher } from "../watch/watcher";
-import type { JobOutput, Outputs } from "./output";
+import type { Activity, Runtime } from "../runtime/runtime.ts";
+import { Watcher } from "../watch/watcher.ts";
+import type { JobOutput, Outputs } from "./output.ts";
 
 /** `await` and `then` read a promise's `constructor`, which is the only sign that some code depends on the call. */
 function markIfAwaitFails(call: Promise<unknown>, written: readonly JobOutput[], changing: readonly JobOutput[]): void {

@@ -6,13 +6,13 @@
  *   FIT ── fault ──▶ FAULTY ── its end ──▶ RECOVERING ── backoff ──▶ FIT
  *    └──── failed start ─────────────────▶ RETRYING ──── backoff ──▶ FIT
  */
-import type { Finding } from "../../core/wire/problems";
-import { doubled } from "../runtime/background-request";
-import { textOf } from "../runtime/data";
-import type { Runtime } from "../runtime/runtime";
-import { WATCHDOG } from "./fault-setting";
-import type { Place } from "./place";
-import { isRestored, type Load, SavedFaults } from "./saved-faults";
+import type { Finding } from "../../core/wire/problems.ts";
+import { doubled } from "../runtime/background-request.ts";
+import { textOf } from "../runtime/data.ts";
+import type { Runtime } from "../runtime/runtime.ts";
+import { WATCHDOG } from "./fault-setting.ts";
+import type { Place } from "./place.ts";
+import { isRestored, type Load, SavedFaults } from "./saved-faults.ts";
 
 const FIT = 0;
 const RETRYING = 1;

@@ -8,12 +8,12 @@
  *                                          not start before the program has had time to read and to write again
  *   pump.write(get(…) …); valve.write(1)   a constant, which stands
  */
-import { compare } from "../../core/bytes";
-import type { Finding } from "../../core/wire/problems";
-import type { LocalView } from "../access/side";
-import { textOf } from "../runtime/data";
-import type { Activity, Runtime } from "../runtime/runtime";
-import type { Habit } from "./habit";
+import { compare } from "../../core/bytes.ts";
+import type { Finding } from "../../core/wire/problems.ts";
+import type { LocalView } from "../access/side.ts";
+import { textOf } from "../runtime/data.ts";
+import type { Activity, Runtime } from "../runtime/runtime.ts";
+import type { Habit } from "./habit.ts";
 
 /** The last guess stands for all further ones. A set of guesses is a number with a bit for each. */
 const GUESSES_MAX = 16;

@@ -3,7 +3,7 @@
  * old it is, and so does a level that is written only when it changes, until an error ends code that awaits a call. Writes in the callbacks of watches and jobs are
  * not counted, because those pause in every outage.
  */
-import type { Runtime } from "../runtime/runtime";
+import type { Runtime } from "../runtime/runtime.ts";
 
 /** Each repeated level counts up, and each change counts down. From this count on, the writer is taken for a loop. */
 const REPEATS_OF_LOOP = 2;

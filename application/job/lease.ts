@@ -14,17 +14,17 @@
  *
  * core/replica/kv/lease-clock.ts argues why this is safe.
  */
-import type { Call } from "../../core/client/call";
-import type { Client } from "../../core/client/client";
-import { grant, revoke } from "../../core/client/store-calls";
-import { TIMEOUT_MS } from "../../core/client/timing";
-import { GRANT, REVOKE } from "../../core/command";
-import { DONE, LEASE_LIMIT, LEASE_NOT_FOUND } from "../../core/reasons";
-import { KEEP_ALIVE_EXACT, KEEP_ALIVE_HOLDER, OPERATION_KEEP_ALIVE } from "../../core/wire/client-messages";
-import type { Finding } from "../../core/wire/problems";
-import { BackgroundRequest } from "../runtime/background-request";
-import { isPassing } from "../runtime/errors";
-import type { Activity, Runtime } from "../runtime/runtime";
+import type { Call } from "../../core/client/call.ts";
+import type { Client } from "../../core/client/client.ts";
+import { grant, revoke } from "../../core/client/store-calls.ts";
+import { TIMEOUT_MS } from "../../core/client/timing.ts";
+import { GRANT, REVOKE } from "../../core/command.ts";
+import { DONE, LEASE_LIMIT, LEASE_NOT_FOUND } from "../../core/reasons.ts";
+import { KEEP_ALIVE_EXACT, KEEP_ALIVE_HOLDER, OPERATION_KEEP_ALIVE } from "../../core/wire/client-messages.ts";
+import type { Finding } from "../../core/wire/problems.ts";
+import { BackgroundRequest } from "../runtime/background-request.ts";
+import { isPassing } from "../runtime/errors.ts";
+import type { Activity, Runtime } from "../runtime/runtime.ts";
 
 /** The board stops relying on a lease this long before the cluster may end it, because its turn may come late. */
 const MARGIN_MS = 1000;

@@ -13,16 +13,16 @@
  *
  * A board that has been removed from the cluster lacks a majority for good, so it never runs the job by itself.
  */
-import { DONE } from "../../core/reasons";
-import type { Finding } from "../../core/wire/problems";
-import { isRetired, wasRetired } from "../member/roster";
-import { textOf } from "../runtime/data";
-import { excuseOf } from "../runtime/errors";
-import { plus } from "../runtime/findings";
-import type { Runtime } from "../runtime/runtime";
-import { Campaign, type LeadOptions } from "./campaign";
-import { DRIFT, LEASE_SECONDS } from "./lease";
-import type { Place } from "./place";
+import { DONE } from "../../core/reasons.ts";
+import type { Finding } from "../../core/wire/problems.ts";
+import { isRetired, wasRetired } from "../member/roster.ts";
+import { textOf } from "../runtime/data.ts";
+import { excuseOf } from "../runtime/errors.ts";
+import { plus } from "../runtime/findings.ts";
+import type { Runtime } from "../runtime/runtime.ts";
+import { Campaign, type LeadOptions } from "./campaign.ts";
+import { DRIFT, LEASE_SECONDS } from "./lease.ts";
+import type { Place } from "./place.ts";
 
 /** The time allowed for the next board in the job's queue to take over after the holder's lease has expired. */
 const HANDOVER_MS = 1500;

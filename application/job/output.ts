@@ -2,12 +2,12 @@
  * The pins that belong to a job. The program sets each pin's wanted level. The job gives the time until which the board
  * may rely on its lease, and the platform switches the pin off at that time, whatever the program does meanwhile.
  */
-import { DRIFT_PER_MILLE } from "../../core/configuration";
-import type { OutputDriver } from "../access/host";
-import { checkOptions, checkRange, WEEK_MS } from "../runtime/data";
-import type { Activity, Runtime } from "../runtime/runtime";
-import { guessesOf } from "./guesses";
-import { Habit } from "./habit";
+import { DRIFT_PER_MILLE } from "../../core/configuration.ts";
+import type { OutputDriver } from "../access/host.ts";
+import { checkOptions, checkRange, WEEK_MS } from "../runtime/data.ts";
+import type { Activity, Runtime } from "../runtime/runtime.ts";
+import { guessesOf } from "./guesses.ts";
+import { Habit } from "./habit.ts";
 
 /** The options of `Job.output` and `Cluster.output`. */
 export interface OutputOptions {

@@ -2,13 +2,13 @@
  * `Cluster.output`: a pin of this board. It is driven as the output of a job that this board always holds, so it has no
  * lease, no key and no standby.
  */
-import { bytesOf } from "../../core/client/recipes/names";
-import type { Finding } from "../../core/wire/problems";
-import { plus } from "../runtime/findings";
-import { type Activity, LOOK_MS, type Runtime } from "../runtime/runtime";
-import { type Output, type OutputOptions, Outputs, type Owner } from "./output";
-import { restProblem } from "./rests";
-import { isOnTrial } from "./trial";
+import { bytesOf } from "../../core/client/recipes/names.ts";
+import type { Finding } from "../../core/wire/problems.ts";
+import { plus } from "../runtime/findings.ts";
+import { type Activity, LOOK_MS, type Runtime } from "../runtime/runtime.ts";
+import { type Output, type OutputOptions, Outputs, type Owner } from "./output.ts";
+import { restProblem } from "./rests.ts";
+import { isOnTrial } from "./trial.ts";
 
 /** The pin switches off by itself this long after the last turn, so also in a hang without `watchdogMs`. */
 const HOLD_MS = 5000;

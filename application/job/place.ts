@@ -3,21 +3,21 @@
  * and the keys are ordered by create revision (core/client/keys.ts). A `Place` writes this board's key, watches the
  * keys ahead of it, and deletes its key again. Whether the job runs is decided in campaign.ts.
  */
-import { compare } from "../../core/bytes";
-import type { Call } from "../../core/client/call";
-import type { Client } from "../../core/client/client";
-import { EXCLUDING, leaseIdBound, SHARING, waiterKey, waiterRange } from "../../core/client/keys";
-import { keyOf } from "../../core/client/recipes/names";
-import { DELETE } from "../../core/command";
-import { DONE, KEY_NOT_FOUND, LEASE_NOT_FOUND } from "../../core/reasons";
-import { type Entry, NO_STATE, type View } from "../access/view";
-import { drains } from "../member/roster";
-import { BackgroundRequest } from "../runtime/background-request";
-import { textOf } from "../runtime/data";
-import type { Activity, Runtime } from "../runtime/runtime";
-import { Drain } from "./drain";
-import { GRACE_MS, Lease } from "./lease";
-import { etcdWaiterAhead, isSimulated, waitersIn } from "./waiters";
+import { compare } from "../../core/bytes.ts";
+import type { Call } from "../../core/client/call.ts";
+import type { Client } from "../../core/client/client.ts";
+import { EXCLUDING, leaseIdBound, SHARING, waiterKey, waiterRange } from "../../core/client/keys.ts";
+import { keyOf } from "../../core/client/recipes/names.ts";
+import { DELETE } from "../../core/command.ts";
+import { DONE, KEY_NOT_FOUND, LEASE_NOT_FOUND } from "../../core/reasons.ts";
+import { type Entry, NO_STATE, type View } from "../access/view.ts";
+import { drains } from "../member/roster.ts";
+import { BackgroundRequest } from "../runtime/background-request.ts";
+import { textOf } from "../runtime/data.ts";
+import type { Activity, Runtime } from "../runtime/runtime.ts";
+import { Drain } from "./drain.ts";
+import { GRACE_MS, Lease } from "./lease.ts";
+import { etcdWaiterAhead, isSimulated, waitersIn } from "./waiters.ts";
 
 /*
  * The states of a board's entry in a job's queue. Its key stays while the job runs, and until `onStop` has ended:

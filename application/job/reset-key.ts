@@ -2,11 +2,11 @@
  * The key by which a person ends faults and alarms that the program no longer ends. The value "1,2 pump" asks boards 1 and 2
  * to end those of the name "pump".
  */
-import { bytesOf } from "../../core/client/recipes/names";
-import { NO_STATE } from "../access/view";
-import { textOf } from "../runtime/data";
-import { NONE } from "../runtime/findings";
-import type { Runtime } from "../runtime/runtime";
+import { bytesOf } from "../../core/client/recipes/names.ts";
+import { NO_STATE } from "../access/view.ts";
+import { textOf } from "../runtime/data.ts";
+import { NONE } from "../runtime/findings.ts";
+import type { Runtime } from "../runtime/runtime.ts";
 
 export class ResetKey {
 	/** The key's revision at the last poll. What the first poll finds is an old request, and is ignored. */

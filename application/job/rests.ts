@@ -2,13 +2,13 @@
  * Detects an output that never runs, because its job keeps being interrupted before the output's minimum off time
  * (rest) has passed.
  */
-import { EXCLUDING, waiterPrefix } from "../../core/client/keys";
-import { ENDLESS_REST, type Finding } from "../../core/wire/problems";
-import { NO_STATE } from "../access/view";
-import { textOf } from "../runtime/data";
-import type { Runtime } from "../runtime/runtime";
-import type { Outputs, RestingOutput } from "./output";
-import { firstWaiter } from "./waiters";
+import { EXCLUDING, waiterPrefix } from "../../core/client/keys.ts";
+import { ENDLESS_REST, type Finding } from "../../core/wire/problems.ts";
+import { NO_STATE } from "../access/view.ts";
+import { textOf } from "../runtime/data.ts";
+import type { Runtime } from "../runtime/runtime.ts";
+import type { Outputs, RestingOutput } from "./output.ts";
+import { firstWaiter } from "./waiters.ts";
 
 /**
  * A failover restarts an output's minimum off time, so waiting twice that time is normal. An output that has waited

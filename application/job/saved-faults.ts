@@ -8,10 +8,10 @@
  *   saved   ──┐█┌─┐█┌─ … ─┐█████████████████████┌───
  *             ├─ a burst ─┤         ├─ LASTING ─┤
  */
-import { bytesOf } from "../../core/client/recipes/names";
-import { FIRMWARE_INCOMING, FIRMWARE_PHASE, PHASE_CONFIRMED } from "../../core/ports";
-import type { Activity, Runtime } from "../runtime/runtime";
-import { TokenBucket } from "../runtime/token-bucket";
+import { bytesOf } from "../../core/client/recipes/names.ts";
+import { FIRMWARE_INCOMING, FIRMWARE_PHASE, PHASE_CONFIRMED } from "../../core/ports.ts";
+import type { Activity, Runtime } from "../runtime/runtime.ts";
+import { TokenBucket } from "../runtime/token-bucket.ts";
 import {
 	checksumOf,
 	NO_PIN,
@@ -21,10 +21,10 @@ import {
 	SETTING,
 	WATCHDOG,
 	writeFaults,
-} from "./fault-setting";
-import type { Outputs } from "./output";
-import { ResetKey } from "./reset-key";
-import { isOnTrial } from "./trial";
+} from "./fault-setting.ts";
+import type { Outputs } from "./output.ts";
+import { ResetKey } from "./reset-key.ts";
+import { isOnTrial } from "./trial.ts";
 
 /** Each kind of change is saved at once this many times in a row, and then once in PAUSE_MS. */
 const BURST = 8;

@@ -4,7 +4,7 @@
  *
  *   the board relies on its lease ──────────▶ │ `onStop` is due │ restart │ another board may start
  */
-import type { Activity, Runtime } from "../runtime/runtime";
+import type { Activity, Runtime } from "../runtime/runtime.ts";
 
 /** The lease's margin of one second, less the period of the native timer and some rounding. */
 const OVERDUE_MS = 950;

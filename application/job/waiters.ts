@@ -1,5 +1,5 @@
 /** Reads the queue of boards that run a job or wait to run it, from a local copy of the store's keys. */
-import { copy } from "../../core/bytes";
+import { copy } from "../../core/bytes.ts";
 import {
 	ETCD_SUFFIX_BYTES_MAX,
 	EXCLUDING,
@@ -9,9 +9,9 @@ import {
 	spellingOf,
 	waiterRange,
 	writeEtcdSuffix,
-} from "../../core/client/keys";
-import { copyOf } from "../../core/client/recipes/names";
-import type { Entry, View } from "../access/view";
+} from "../../core/client/keys.ts";
+import { copyOf } from "../../core/client/recipes/names.ts";
+import type { Entry, View } from "../access/view.ts";
 
 /**
  * @returns the store entries of the boards that queue for a job in one mode (`kind`: exclusive or shared). They are

@@ -3,19 +3,19 @@
  * state that the program has seen. The first copy after a boot has every write that had finished before that boot.
  */
 
-import { compare, textFrom } from "../../core/bytes";
-import type { Call } from "../../core/client/call";
-import type { Client } from "../../core/client/client";
-import { isHidden, mayBeHidden } from "../../core/client/keys";
-import { copyOf } from "../../core/client/recipes/names";
-import { TIMEOUT_MS } from "../../core/client/timing";
-import { LEADER } from "../../core/raft/data/role";
-import type { Raft } from "../../core/raft/raft";
-import { DONE, KEY_NOT_FOUND } from "../../core/reasons";
-import { NO_LEASE } from "../../core/store/leases";
-import { Store } from "../../core/store/store";
-import { type Calls, Request } from "../access/call-queue";
-import type { Host } from "../access/host";
+import { compare, textFrom } from "../../core/bytes.ts";
+import type { Call } from "../../core/client/call.ts";
+import type { Client } from "../../core/client/client.ts";
+import { isHidden, mayBeHidden } from "../../core/client/keys.ts";
+import { copyOf } from "../../core/client/recipes/names.ts";
+import { TIMEOUT_MS } from "../../core/client/timing.ts";
+import { LEADER } from "../../core/raft/data/role.ts";
+import type { Raft } from "../../core/raft/raft.ts";
+import { DONE, KEY_NOT_FOUND } from "../../core/reasons.ts";
+import { NO_LEASE } from "../../core/store/leases.ts";
+import { Store } from "../../core/store/store.ts";
+import { type Calls, Request } from "../access/call-queue.ts";
+import type { Host } from "../access/host.ts";
 import {
 	type Entry,
 	entryAt,
@@ -25,8 +25,8 @@ import {
 	type Revisions,
 	SHORTEST_LEASE_SECONDS,
 	type View,
-} from "../access/view";
-import { Listing } from "./listing";
+} from "../access/view.ts";
+import { Listing } from "./listing.ts";
 
 /**
  * Limits how many steps of the Raft node `finish` runs to complete a half-applied change to the store. No command or

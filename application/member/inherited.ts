@@ -1,5 +1,5 @@
 /** Distinguishes the writes made in this cluster from those inherited through a restored backup or a recovery. */
-import type { Host } from "../access/host";
+import type { Host } from "../access/host.ts";
 
 /**
  * Detects a write from before a restore or a recovery. Both make the store's revision jump, while a log entry raises it

@@ -18,7 +18,7 @@
  *
  * A list is allocated only when a request asks for it. A reader ignores a row that the end of the datagram has cut short.
  */
-import { spelledLease } from "../../core/client/keys";
+import { spelledLease } from "../../core/client/keys.ts";
 
 export const JOB_WELL = 0;
 /** `onStart` has failed, and has not succeeded since. In RECORD_JOBS, it also stands for an expired watchdog. */

@@ -5,8 +5,8 @@
  *
  *   CLUSTER.ID.INCARNATION BOOT LEASE…
  */
-import type { Journal } from "../../core/journal/journal";
-import type { Host } from "../access/host";
+import type { Journal } from "../../core/journal/journal.ts";
+import type { Host } from "../access/host.ts";
 
 function ownerOf({ clusterHigh, clusterLow, id, incarnation }: Journal): string {
 	return [clusterHigh, clusterLow, id, incarnation].join(".");

@@ -9,18 +9,18 @@
  *
  * A datagram for this board's own node takes the same path as any other, but does not leave the board.
  */
-import { copy } from "../../core/bytes";
-import { DUE, RESTING, WAITING } from "../../core/client/call";
-import { Client } from "../../core/client/client";
-import { COMMAND_OVERHEAD_BYTES } from "../../core/client/limits";
-import { NOBODY } from "../../core/configuration";
-import type { Network } from "../../core/ports";
-import type { Member } from "../../core/replica/member";
-import { OWN_NODE } from "../../core/replica/shared-network";
-import { ClientSeal, WANTS_AGAIN } from "../../core/secure/client-seal";
-import { CURRENT } from "../../core/secure/keys";
-import { CLIENT_ID, RECEIVER_AT, SENDER_AT } from "../../core/wire/frame";
-import type { Host } from "../access/host";
+import { copy } from "../../core/bytes.ts";
+import { DUE, RESTING, WAITING } from "../../core/client/call.ts";
+import { Client } from "../../core/client/client.ts";
+import { COMMAND_OVERHEAD_BYTES } from "../../core/client/limits.ts";
+import { NOBODY } from "../../core/configuration.ts";
+import type { Network } from "../../core/ports.ts";
+import type { Member } from "../../core/replica/member.ts";
+import { OWN_NODE } from "../../core/replica/shared-network.ts";
+import { ClientSeal, WANTS_AGAIN } from "../../core/secure/client-seal.ts";
+import { CURRENT } from "../../core/secure/keys.ts";
+import { CLIENT_ID, RECEIVER_AT, SENDER_AT } from "../../core/wire/frame.ts";
+import type { Host } from "../access/host.ts";
 
 /** A dummy port for this board's own node, because the address OWN_NODE alone identifies that node. */
 const OWN_PORT = 1;

@@ -3,12 +3,12 @@
  * kept in the store's shared view. With keys in RAM, the cursor keeps an index into the sorted keys until the store
  * changes. With keys in an LSM tree, each step seeks, and the tree resumes from its own cursors (core/lsm/merge.ts).
  */
-import { endOf } from "../../core/client/recipes/names";
-import type { Limits } from "../../core/limits";
-import { NONE } from "../../core/store/keys";
-import { NO_LEASE } from "../../core/store/leases";
-import { Bookmark, Range } from "../../core/store/range";
-import type { Store } from "../../core/store/store";
+import { endOf } from "../../core/client/recipes/names.ts";
+import type { Limits } from "../../core/limits.ts";
+import { NONE } from "../../core/store/keys.ts";
+import { NO_LEASE } from "../../core/store/leases.ts";
+import { Bookmark, Range } from "../../core/store/range.ts";
+import type { Store } from "../../core/store/store.ts";
 
 export class Listing {
 	private readonly rest: Range;

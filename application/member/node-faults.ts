@@ -1,8 +1,8 @@
 /** Finds the problems of a member's Raft node. `balsa status` derives the same problems from the members' statuses. */
-import { NOBODY } from "../../core/configuration";
-import { DONE, reasonName } from "../../core/reasons";
-import { ALL_BOARDS, type Finding } from "../../core/wire/problems";
-import type { Host } from "../access/host";
+import { NOBODY } from "../../core/configuration.ts";
+import { DONE, reasonName } from "../../core/reasons.ts";
+import { ALL_BOARDS, type Finding } from "../../core/wire/problems.ts";
+import type { Host } from "../access/host.ts";
 
 /** How long a fault of the node must last to be reported. A node repairs most faults by itself in much less time. */
 const LASTING_MS = 60_000;

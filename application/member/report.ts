@@ -2,8 +2,8 @@
  * What "balsa/recipes" needs from a member's answer to METRICS (core/wire/records.ts): its uptime, and the free space
  * in its store.
  */
-import { readIntegers } from "../../core/bytes";
-import type { Call } from "../../core/client/call";
+import { readIntegers } from "../../core/bytes.ts";
+import type { Call } from "../../core/client/call.ts";
 import {
 	type Limits,
 	limitsFingerprint,
@@ -12,9 +12,9 @@ import {
 	PROFILE_L,
 	PROFILE_M,
 	PROFILE_S,
-} from "../../core/limits";
-import { capacityBytes, spareBytes, spareKeys } from "../../core/store/capacity";
-import { METRIC_LIMITS } from "../../core/wire/records";
+} from "../../core/limits.ts";
+import { capacityBytes, spareBytes, spareKeys } from "../../core/store/capacity.ts";
+import { METRIC_LIMITS } from "../../core/wire/records.ts";
 import {
 	STATUS_BOOT_EPOCH,
 	STATUS_ID,
@@ -22,7 +22,7 @@ import {
 	STATUS_KEYS,
 	STATUS_LIVE_BYTES,
 	STATUS_UPTIME_MS,
-} from "../../core/wire/status";
+} from "../../core/wire/status.ts";
 
 export interface Report {
 	/** Identifies the member and the boot that `uptimeMs` belongs to, because the uptime begins at 0 with each boot. */

@@ -1,11 +1,11 @@
 /** What a member's program can learn about its cluster apart from the store, such as the members and their addresses. */
-import { NOBODY } from "../../core/configuration";
-import { isMemberAt } from "../../core/raft/rules/peers";
-import { PAGE_BYTES } from "../../core/replica/calls/responder";
-import type { Keys } from "../../core/secure/keys";
-import { MEMBER_HEAD_BYTES, RELAYED_BYTES_MAX } from "../../core/wire/problems";
-import type { Host } from "../access/host";
-import { committedOf } from "./copy";
+import { NOBODY } from "../../core/configuration.ts";
+import { isMemberAt } from "../../core/raft/rules/peers.ts";
+import { PAGE_BYTES } from "../../core/replica/calls/responder.ts";
+import type { Keys } from "../../core/secure/keys.ts";
+import { MEMBER_HEAD_BYTES, RELAYED_BYTES_MAX } from "../../core/wire/problems.ts";
+import type { Host } from "../access/host.ts";
+import { committedOf } from "./copy.ts";
 
 /** @returns the cluster's cryptographic keys; undefined if it has none, and while the node does not run */
 export function clusterKeysOf(host: Host): Keys | undefined {

@@ -9,18 +9,18 @@
  * A log that has this entry has the same entries before it too (Raft §5.3). So the note holds for each journal of the
  * cluster, and for no other. A host that cannot keep a note takes a snapshot, which contains only committed entries.
  */
-import { crc32c } from "../../core/bytes";
-import { ENTRY_HEADER_BYTES, entryLength } from "../../core/entry";
-import { recoverCommit } from "../../core/raft/recovery";
-import { isReceivingSnapshot } from "../../core/raft/rules/snapshot";
-import type { Member } from "../../core/replica/member";
-import { NO_LEASE } from "../../core/store/leases";
-import type { Range } from "../../core/store/range";
-import type { Store } from "../../core/store/store";
-import type { Host } from "../access/host";
-import { type Entry, entryAt } from "../access/view";
-import { committedOf, isUnchangedIn } from "./copy";
-import { rangeOf } from "./listing";
+import { crc32c } from "../../core/bytes.ts";
+import { ENTRY_HEADER_BYTES, entryLength } from "../../core/entry.ts";
+import { recoverCommit } from "../../core/raft/recovery.ts";
+import { isReceivingSnapshot } from "../../core/raft/rules/snapshot.ts";
+import type { Member } from "../../core/replica/member.ts";
+import { NO_LEASE } from "../../core/store/leases.ts";
+import type { Range } from "../../core/store/range.ts";
+import type { Store } from "../../core/store/store.ts";
+import type { Host } from "../access/host.ts";
+import { type Entry, entryAt } from "../access/view.ts";
+import { committedOf, isUnchangedIn } from "./copy.ts";
+import { rangeOf } from "./listing.ts";
 
 const SETTING = "committed";
 /** A change is saved at the next multiple of this time, so that all changes and all prefixes share one write. */

@@ -2,17 +2,17 @@
  * A program's access to the cluster on a board that is a Raft member, as opposed to a client. The class extends `Copy`,
  * which reads the local replica of the store, instead of holding one, because a second object would cost RAM.
  */
-import { OWN_PREFIX } from "../../core/client/keys";
-import { EVENT_EXCEPTION } from "../../core/events";
-import { leaderAgeMs } from "../../core/replica/calls/node-reads";
-import type { Calls } from "../access/call-queue";
-import type { Route } from "../access/host";
-import type { LocalView, Side } from "../access/side";
-import type { View } from "../access/view";
-import { Copy } from "./copy";
-import { notedLeases, noteLeases } from "./lease-notes";
-import { Link } from "./link";
-import { knowsOfRemoval } from "./roster";
+import { OWN_PREFIX } from "../../core/client/keys.ts";
+import { EVENT_EXCEPTION } from "../../core/events.ts";
+import { leaderAgeMs } from "../../core/replica/calls/node-reads.ts";
+import type { Calls } from "../access/call-queue.ts";
+import type { Route } from "../access/host.ts";
+import type { LocalView, Side } from "../access/side.ts";
+import type { View } from "../access/view.ts";
+import { Copy } from "./copy.ts";
+import { notedLeases, noteLeases } from "./lease-notes.ts";
+import { Link } from "./link.ts";
+import { knowsOfRemoval } from "./roster.ts";
 
 /** A board looks for a newer voucher of a leader only when its last one is this old, which spares most idle turns. */
 const VOUCHER_MS = 2000;

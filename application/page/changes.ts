@@ -3,10 +3,10 @@
  * the board, which may cost the cluster its majority. So the retries back off, unless a person made the change on the
  * page.
  */
-import { crc32c } from "../../core/bytes";
-import { bytesOf } from "../../core/client/recipes/names";
-import { type Activity, LOOK_MS, type Runtime } from "../runtime/runtime";
-import { LINKS_KEY } from "./protocol";
+import { crc32c } from "../../core/bytes.ts";
+import { bytesOf } from "../../core/client/recipes/names.ts";
+import { type Activity, LOOK_MS, type Runtime } from "../runtime/runtime.ts";
+import { LINKS_KEY } from "./protocol.ts";
 
 const STEP_MS = 50;
 /** How long the board's restart is delayed, so that the HTTP reply to the user's change goes out first. */

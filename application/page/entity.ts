@@ -2,7 +2,7 @@
  * An entity is a key of the store that the boards' web page and Home Assistant show as a sensor or control
  * (docs/page.md). This file defines entities, and checks the values that a person may set.
  */
-import { PRESS } from "../recipes/press";
+import { PRESS } from "../recipes/press.ts";
 
 /** Stands for the label of a job's holder that is an etcd client whose key has no value, as that of a lock. */
 export const ETCD_LABEL = "an etcd client";

@@ -2,19 +2,19 @@
  * Decides what the access token in a link to the boards' web page may do. It makes sure that the board's copy of the
  * store is recent enough for that decision.
  */
-import type { Call } from "../../core/client/call";
-import type { Client } from "../../core/client/client";
-import type { Verb } from "../../core/client/recipes/driver";
-import { bytesOf } from "../../core/client/recipes/names";
-import { DONE, KEY_NOT_FOUND } from "../../core/reasons";
-import { CURRENT } from "../../core/secure/keys";
-import { Request } from "../access/call-queue";
-import type { LocalView } from "../access/side";
-import { clusterKeysOf } from "../member/roster";
-import { SavedKeys } from "../member/saved-keys";
-import type { Runtime } from "../runtime/runtime";
-import { Refusal } from "./http";
-import { LINKS_KEY, tokensOf } from "./protocol";
+import type { Call } from "../../core/client/call.ts";
+import type { Client } from "../../core/client/client.ts";
+import type { Verb } from "../../core/client/recipes/driver.ts";
+import { bytesOf } from "../../core/client/recipes/names.ts";
+import { DONE, KEY_NOT_FOUND } from "../../core/reasons.ts";
+import { CURRENT } from "../../core/secure/keys.ts";
+import { Request } from "../access/call-queue.ts";
+import type { LocalView } from "../access/side.ts";
+import { clusterKeysOf } from "../member/roster.ts";
+import { SavedKeys } from "../member/saved-keys.ts";
+import type { Runtime } from "../runtime/runtime.ts";
+import { Refusal } from "./http.ts";
+import { LINKS_KEY, tokensOf } from "./protocol.ts";
 
 /**
  * How long the board trusts its copy of the store to check the web page's access tokens, before it asks the leader

@@ -3,8 +3,8 @@
  * so headers and cookies are dropped unread. Each connection carries one request, and closing the connection marks the
  * end of the reply.
  */
-import { asciiOf, textFrom } from "../../core/bytes";
-import { bytesOf } from "../../core/client/recipes/names";
+import { asciiOf, textFrom } from "../../core/bytes.ts";
+import { bytesOf } from "../../core/client/recipes/names.ts";
 
 /** The maximum length of an HTTP request line. It must match platform/moddable/page/page-port.c. */
 export const LINE_BYTES = 1024;

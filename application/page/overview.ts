@@ -3,27 +3,27 @@
  * that the program declares as entities (docs/page.md).
  */
 
-import { bytesOf } from "../../core/client/recipes/names";
-import { TRANSACTION } from "../../core/command";
-import { TARGET_LEASE, TARGET_VALUE } from "../../core/program";
-import { DONE } from "../../core/reasons";
-import { dottedAddress } from "../../core/text/address-check";
-import { THE_SITE } from "../../core/wire/problems";
-import type { View } from "../access/view";
-import { Draft } from "../calls/transaction";
-import type { Campaign } from "../job/campaign";
-import { etcdWaiterAhead, firstWaiter } from "../job/waiters";
-import { addressOf, memberIdsOf } from "../member/roster";
-import { ProblemList } from "../problems/list";
-import { frontFor, leaseOf, recordOf } from "../record/value";
-import { keyFrom, textOf, valueFrom } from "../runtime/data";
-import { ClusterError } from "../runtime/errors";
-import type { Runtime } from "../runtime/runtime";
-import { checkCommand, completed, type Entity, ETCD_LABEL, isSensor, namesBoards, recordedJob } from "./entity";
-import { Gate, noMajority, PageRequest, type Pass, type Waiting } from "./gate";
-import { type HttpRequest, headOf, jsonOf, Refusal } from "./http";
-import { LINKS_KEY } from "./protocol";
-import type { Reply, Site } from "./server";
+import { bytesOf } from "../../core/client/recipes/names.ts";
+import { TRANSACTION } from "../../core/command.ts";
+import { TARGET_LEASE, TARGET_VALUE } from "../../core/program.ts";
+import { DONE } from "../../core/reasons.ts";
+import { dottedAddress } from "../../core/text/address-check.ts";
+import { THE_SITE } from "../../core/wire/problems.ts";
+import type { View } from "../access/view.ts";
+import { Draft } from "../calls/transaction.ts";
+import type { Campaign } from "../job/campaign.ts";
+import { etcdWaiterAhead, firstWaiter } from "../job/waiters.ts";
+import { addressOf, memberIdsOf } from "../member/roster.ts";
+import { ProblemList } from "../problems/list.ts";
+import { frontFor, leaseOf, recordOf } from "../record/value.ts";
+import { keyFrom, textOf, valueFrom } from "../runtime/data.ts";
+import { ClusterError } from "../runtime/errors.ts";
+import type { Runtime } from "../runtime/runtime.ts";
+import { checkCommand, completed, type Entity, ETCD_LABEL, isSensor, namesBoards, recordedJob } from "./entity.ts";
+import { Gate, noMajority, PageRequest, type Pass, type Waiting } from "./gate.ts";
+import { type HttpRequest, headOf, jsonOf, Refusal } from "./http.ts";
+import { LINKS_KEY } from "./protocol.ts";
+import type { Reply, Site } from "./server.ts";
 
 /**
  * The content of an entities file (docs/page.md). It declares how each store key is shown, for example as a switch

@@ -10,10 +10,10 @@
  * Status 503 says that the board has no majority. Its header `balsa-members` has the addresses of the members.
  * A board without a leader answers /state with 503 and a `LoneState`, if the token is valid.
  */
-import { bytesOf } from "../../core/client/recipes/names";
-import type { Cipher } from "../../core/ports";
-import type { Problem } from "../../core/wire/problems";
-import type { Entity } from "./entity";
+import { bytesOf } from "../../core/client/recipes/names.ts";
+import type { Cipher } from "../../core/ports.ts";
+import type { Problem } from "../../core/wire/problems.ts";
+import type { Entity } from "./entity.ts";
 
 /**
  * The key that stores the salt of the access tokens in the page's links. A new value revokes all links, and while this

@@ -3,8 +3,8 @@
  * next step comes STEP_MS later, so the load on the board is bounded however many clients there are. While idle, the
  * server allocates nothing.
  */
-import { type Activity, LOOK_MS, type Runtime } from "../runtime/runtime";
-import { type HttpRequest, headOf, LINE_BYTES, parseRequest, Refusal } from "./http";
+import { type Activity, LOOK_MS, type Runtime } from "../runtime/runtime.ts";
+import { type HttpRequest, headOf, LINE_BYTES, parseRequest, Refusal } from "./http.ts";
 
 /** The most open connections, as in platform/moddable/page/page-port.c. Further clients wait until TCP tries again. */
 export const CONNECTIONS = 4;

@@ -5,12 +5,12 @@
  * The beginning and the end of an alarm are saved at once, and a new text only along with another change. The end of an
  * alarm that chatters is saved once it has lasted, which spares the flash, and at worst brings an ended alarm back.
  */
-import { decodeReport, encodeReport } from "../../core/text/problem-report";
-import type { Finding } from "../../core/wire/problems";
-import type { Host } from "../access/host";
-import { NONE } from "../runtime/findings";
-import { ALARMS_SETTING } from "../runtime/problem-sources";
-import { TokenBucket } from "../runtime/token-bucket";
+import { decodeReport, encodeReport } from "../../core/text/problem-report.ts";
+import type { Finding } from "../../core/wire/problems.ts";
+import type { Host } from "../access/host.ts";
+import { NONE } from "../runtime/findings.ts";
+import { ALARMS_SETTING } from "../runtime/problem-sources.ts";
+import { TokenBucket } from "../runtime/token-bucket.ts";
 
 /** All settings share 16 KB. This is enough for 22 names of the greatest length, and texts are shortened to fit. */
 const BYTES_MAX = 800;

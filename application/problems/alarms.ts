@@ -5,20 +5,20 @@
  * An alarm outlasts a restart of its board. Just after a boot, a program often lacks its readings, so it ends such an alarm
  * only by clearing it, and then not raising it for END_MS.
  */
-import { crc32c, textFrom } from "../../core/bytes";
-import { countedBytes, cutShort } from "../../core/text/problem-report";
-import { ALARM_BYTES_MAX, type Finding } from "../../core/wire/problems";
-import { ResetKey } from "../job/reset-key";
-import { hasStore } from "../member/roster";
-import { NONE } from "../runtime/findings";
-import { indexOfSource, type ProblemSource, SOURCES_MAX, sourcesOf } from "../runtime/problem-sources";
-import type { Runtime } from "../runtime/runtime";
-import { AlarmSetting, indexOfName } from "./alarm-setting";
-import { isDelayBehind } from "./delays-behind";
-import type { ProblemList } from "./list";
-import { Reporter } from "./reporter";
-import { END_MS, type SiteAlarms } from "./site-alarms";
-import { followList } from "./site-list";
+import { crc32c, textFrom } from "../../core/bytes.ts";
+import { countedBytes, cutShort } from "../../core/text/problem-report.ts";
+import { ALARM_BYTES_MAX, type Finding } from "../../core/wire/problems.ts";
+import { ResetKey } from "../job/reset-key.ts";
+import { hasStore } from "../member/roster.ts";
+import { NONE } from "../runtime/findings.ts";
+import { indexOfSource, type ProblemSource, SOURCES_MAX, sourcesOf } from "../runtime/problem-sources.ts";
+import type { Runtime } from "../runtime/runtime.ts";
+import { AlarmSetting, indexOfName } from "./alarm-setting.ts";
+import { isDelayBehind } from "./delays-behind.ts";
+import type { ProblemList } from "./list.ts";
+import { Reporter } from "./reporter.ts";
+import { END_MS, type SiteAlarms } from "./site-alarms.ts";
+import { followList } from "./site-list.ts";
 
 export const NAME_BYTES_MAX = ALARM_BYTES_MAX;
 /** The length of the suffix of a shortened name: a tilde and eight hexadecimal digits. */

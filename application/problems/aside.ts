@@ -2,12 +2,12 @@
  * Reports a queue's dead-letter items (those "set aside") as a problem. It counts them in the store, so a restart does
  * not end the problem.
  */
-import { ASIDE, isAside } from "../../core/client/keys";
-import { keyOf } from "../../core/client/recipes/names";
-import type { Finding } from "../../core/wire/problems";
-import { NO_STATE } from "../access/view";
-import type { ProblemSource } from "../runtime/problem-sources";
-import type { Runtime } from "../runtime/runtime";
+import { ASIDE, isAside } from "../../core/client/keys.ts";
+import { keyOf } from "../../core/client/recipes/names.ts";
+import type { Finding } from "../../core/wire/problems.ts";
+import { NO_STATE } from "../access/view.ts";
+import type { ProblemSource } from "../runtime/problem-sources.ts";
+import type { Runtime } from "../runtime/runtime.ts";
 
 /** A queue's dead-letter items are counted only up to this number, to keep the turn short. */
 const COUNT_MAX = 32;

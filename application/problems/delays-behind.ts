@@ -7,7 +7,7 @@
  *   result   ███████        ____________███████
  *                              ├ behind ┤
  */
-import type { Runtime } from "../runtime/runtime";
+import type { Runtime } from "../runtime/runtime.ts";
 
 /** A delay that is made later after the boot, or is not called for this long, keeps no alarm from ending. */
 export const BEHIND_MS_MAX = 3_600_000;

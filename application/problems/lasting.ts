@@ -2,10 +2,10 @@
  * Debounces faults, which become problems only if they last. Until then they are pending: they are not listed, but do
  * not count as cleared either. So a restart, which starts the delay again, is not mistaken for the end of a fault.
  */
-import { MARK } from "../../core/text/problem-report";
-import { type Finding, METER_CODES, type Problem, type ProblemCode } from "../../core/wire/problems";
-import { type ProblemSource, sourcesOf } from "../runtime/problem-sources";
-import { LOOK_MS, type Runtime } from "../runtime/runtime";
+import { MARK } from "../../core/text/problem-report.ts";
+import { type Finding, METER_CODES, type Problem, type ProblemCode } from "../../core/wire/problems.ts";
+import { type ProblemSource, sourcesOf } from "../runtime/problem-sources.ts";
+import { LOOK_MS, type Runtime } from "../runtime/runtime.ts";
 
 /** A fault counts as ended if `noteLasting` has not been called for it for this long. */
 const GAP_MS = 5 * LOOK_MS;

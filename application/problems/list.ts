@@ -1,9 +1,9 @@
 /** The one list of the site's problems, which a board builds from its own problems and those that the leader relays. */
-import { compare } from "../../core/bytes";
-import { SHARING } from "../../core/client/keys";
-import { bytesOf } from "../../core/client/recipes/names";
-import { BAD_REQUEST, DONE, LEVEL_NOT_SPOKEN } from "../../core/reasons";
-import { decodeReport, encodeReport, MARK_BYTES, NAME_BYTES_MAX } from "../../core/text/problem-report";
+import { compare } from "../../core/bytes.ts";
+import { SHARING } from "../../core/client/keys.ts";
+import { bytesOf } from "../../core/client/recipes/names.ts";
+import { BAD_REQUEST, DONE, LEVEL_NOT_SPOKEN } from "../../core/reasons.ts";
+import { decodeReport, encodeReport, MARK_BYTES, NAME_BYTES_MAX } from "../../core/text/problem-report.ts";
 import {
 	ALARM_BYTES_MAX,
 	ALL_BOARDS,
@@ -19,19 +19,19 @@ import {
 	type ProblemCode,
 	RELAYED_BYTES_MAX,
 	THE_SITE,
-} from "../../core/wire/problems";
-import { firstWaiter, waitersIn } from "../job/waiters";
-import { noteRadioFaults } from "../member/node-faults";
-import { hasJoined, isOutside, relayedBytes, wholeReportBytes } from "../member/roster";
-import { textOf } from "../runtime/data";
-import { NONE } from "../runtime/findings";
-import type { Runtime } from "../runtime/runtime";
-import { marksPending, noteLasting } from "./lasting";
-import { detached, isSame, type Reader, Reporter } from "./reporter";
-import { reportBytesAt, type Silences, timeSilences } from "./silences";
-import { SiteAlarms } from "./site-alarms";
-import { stoppedJobs } from "./stopped-jobs";
-import { isSummary, withSummary } from "./summary";
+} from "../../core/wire/problems.ts";
+import { firstWaiter, waitersIn } from "../job/waiters.ts";
+import { noteRadioFaults } from "../member/node-faults.ts";
+import { hasJoined, isOutside, relayedBytes, wholeReportBytes } from "../member/roster.ts";
+import { textOf } from "../runtime/data.ts";
+import { NONE } from "../runtime/findings.ts";
+import type { Runtime } from "../runtime/runtime.ts";
+import { marksPending, noteLasting } from "./lasting.ts";
+import { detached, isSame, type Reader, Reporter } from "./reporter.ts";
+import { reportBytesAt, type Silences, timeSilences } from "./silences.ts";
+import { SiteAlarms } from "./site-alarms.ts";
+import { stoppedJobs } from "./stopped-jobs.ts";
+import { isSummary, withSummary } from "./summary.ts";
 
 /** A board reports NO_MAJORITY after this long without an answer from a leader. Several elections fit into this time. */
 const NO_MAJORITY_MS = 15_000;

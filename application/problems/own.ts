@@ -1,11 +1,11 @@
 /** Finds the problems that a member detects without asking other boards. While there are none, it allocates nothing. */
-import { type Finding, RECENT_FAILURE_MS } from "../../core/wire/problems";
-import { PROGRAM_ENDED, PROGRAM_ERROR } from "../../core/wire/records";
-import { noteNodeFaults } from "../member/node-faults";
-import { NONE, plus } from "../runtime/findings";
-import type { ProblemSource } from "../runtime/problem-sources";
-import type { Runtime } from "../runtime/runtime";
-import { noteLasting, withMarker } from "./lasting";
+import { type Finding, RECENT_FAILURE_MS } from "../../core/wire/problems.ts";
+import { PROGRAM_ENDED, PROGRAM_ERROR } from "../../core/wire/records.ts";
+import { noteNodeFaults } from "../member/node-faults.ts";
+import { NONE, plus } from "../runtime/findings.ts";
+import type { ProblemSource } from "../runtime/problem-sources.ts";
+import type { Runtime } from "../runtime/runtime.ts";
+import { noteLasting, withMarker } from "./lasting.ts";
 
 /** The supervisor's record of how the user's program failed, like `ProgramState` in core/replica/node-ports.ts. */
 export interface ProgramFailure {

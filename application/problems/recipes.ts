@@ -1,13 +1,13 @@
 /** Alarms, the cluster's list of problems, and a pin that shows whether that list is empty. */
-import { CALLBACK_WATCH } from "../../core/text/thrown";
-import type { Problem } from "../../core/wire/problems";
-import type { OutputDriver } from "../access/host";
-import { Cluster } from "../cluster";
-import { checkOptions } from "../runtime/data";
-import { guarded } from "../runtime/errors";
-import { type Activity, LOOK_MS, type Runtime } from "../runtime/runtime";
-import { Alarms } from "./alarms";
-import { ProblemList } from "./list";
+import { CALLBACK_WATCH } from "../../core/text/thrown.ts";
+import type { Problem } from "../../core/wire/problems.ts";
+import type { OutputDriver } from "../access/host.ts";
+import { Cluster } from "../cluster.ts";
+import { checkOptions } from "../runtime/data.ts";
+import { guarded } from "../runtime/errors.ts";
+import { type Activity, LOOK_MS, type Runtime } from "../runtime/runtime.ts";
+import { Alarms } from "./alarms.ts";
+import { ProblemList } from "./list.ts";
 
 /**
  * The watchdog timeout of a `faultContact` pin. If the program hangs, the pin switches off this long after it was last

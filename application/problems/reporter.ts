@@ -8,19 +8,19 @@
  * A reporter exists only while the member has a problem, or its program watches the cluster's list of problems. So
  * a healthy cluster in which no program watches sends nothing. Nothing is written to flash.
  */
-import type { Call } from "../../core/client/call";
-import type { Client } from "../../core/client/client";
-import { DONE, LEVEL_NOT_SPOKEN } from "../../core/reasons";
-import { encodeReport } from "../../core/text/problem-report";
-import { OPERATION_PROBLEMS } from "../../core/wire/client-messages";
-import { type Finding, type Problem, RECORD_BYTES_MAX, RELAYED_BYTES_MAX } from "../../core/wire/problems";
-import { Request } from "../access/call-queue";
-import { incarnationOf } from "../member/roster";
-import { isLasting } from "../runtime/errors";
-import { NONE } from "../runtime/findings";
-import { type Activity, LOOK_MS, type Runtime } from "../runtime/runtime";
-import { isPendingMarker } from "./lasting";
-import { ownProblems, type ProgramFailure, withPending } from "./own";
+import type { Call } from "../../core/client/call.ts";
+import type { Client } from "../../core/client/client.ts";
+import { DONE, LEVEL_NOT_SPOKEN } from "../../core/reasons.ts";
+import { encodeReport } from "../../core/text/problem-report.ts";
+import { OPERATION_PROBLEMS } from "../../core/wire/client-messages.ts";
+import { type Finding, type Problem, RECORD_BYTES_MAX, RELAYED_BYTES_MAX } from "../../core/wire/problems.ts";
+import { Request } from "../access/call-queue.ts";
+import { incarnationOf } from "../member/roster.ts";
+import { isLasting } from "../runtime/errors.ts";
+import { NONE } from "../runtime/findings.ts";
+import { type Activity, LOOK_MS, type Runtime } from "../runtime/runtime.ts";
+import { isPendingMarker } from "./lasting.ts";
+import { ownProblems, type ProgramFailure, withPending } from "./own.ts";
 
 /**
  * The callbacks through which the cluster-wide list of problems (list.ts) joins in a board's exchange of problems with

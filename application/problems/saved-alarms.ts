@@ -2,10 +2,10 @@
  * Lets the alarms of the site that the store lacks outlast a restart, so that the owner gets no end of an alarm that no
  * board has cleared. The alerts save them (../alerts/saved-state.ts), and other programs do not need this code.
  */
-import { relayed } from "../../core/text/problem-report";
-import { type Problem, THE_SITE } from "../../core/wire/problems";
-import type { ProblemList } from "./list";
-import { ALARMS_MAX } from "./site-alarms";
+import { relayed } from "../../core/text/problem-report.ts";
+import { type Problem, THE_SITE } from "../../core/wire/problems.ts";
+import type { ProblemList } from "./list.ts";
+import { ALARMS_MAX } from "./site-alarms.ts";
 
 /** Only so many alarms keep their texts, because a board's setting has at most 4,000 bytes. */
 const TEXTS_MAX = 6;

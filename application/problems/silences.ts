@@ -10,7 +10,7 @@ import {
 	MEMBER_UNHEARD,
 	SILENT_MS,
 	UNHEARD_MS,
-} from "../../core/wire/problems";
+} from "../../core/wire/problems.ts";
 
 /** For each member id, the time since which no leader has heard from that member. */
 export type Silences = Record<number, number | undefined>;

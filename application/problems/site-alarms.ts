@@ -10,17 +10,17 @@
  * silent only loses its report, which cannot end an alarm that nobody clears. A report that is truncated among its
  * SITE_RAISED entries and has no summary (summary.ts) may hide more such entries, so it keeps every alarm from ending.
  */
-import { bytesOf, keyOf } from "../../core/client/recipes/names";
-import { MARK, relayed } from "../../core/text/problem-report";
-import { type Finding, type Problem, THE_SITE } from "../../core/wire/problems";
-import { NO_STATE, type View } from "../access/view";
-import { hasStore } from "../member/roster";
-import { textOf } from "../runtime/data";
-import type { Runtime } from "../runtime/runtime";
-import { TokenBucket } from "../runtime/token-bucket";
-import { isDelayBehind } from "./delays-behind";
-import { hashOf, isSummary } from "./summary";
-import { Writer } from "./writer";
+import { bytesOf, keyOf } from "../../core/client/recipes/names.ts";
+import { MARK, relayed } from "../../core/text/problem-report.ts";
+import { type Finding, type Problem, THE_SITE } from "../../core/wire/problems.ts";
+import { NO_STATE, type View } from "../access/view.ts";
+import { hasStore } from "../member/roster.ts";
+import { textOf } from "../runtime/data.ts";
+import type { Runtime } from "../runtime/runtime.ts";
+import { TokenBucket } from "../runtime/token-bucket.ts";
+import { isDelayBehind } from "./delays-behind.ts";
+import { hashOf, isSummary } from "./summary.ts";
+import { Writer } from "./writer.ts";
 
 const PREFIX = "balsa/alerts/site/";
 export const ALARMS_MAX = 16;

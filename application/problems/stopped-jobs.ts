@@ -1,6 +1,6 @@
 /** A job that no board can run is one problem of the site, because its owner thinks of the pump and not of five boards. */
-import { relayed } from "../../core/text/problem-report";
-import { type Problem, THE_SITE } from "../../core/wire/problems";
+import { relayed } from "../../core/text/problem-report.ts";
+import { type Problem, THE_SITE } from "../../core/wire/problems.ts";
 
 /**
  * @param faults the boards' faults that have `isStopped`, in the order of the boards' ids

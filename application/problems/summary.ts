@@ -5,9 +5,9 @@
  *
  * The summary is sent as the name of a SITE_CLEARED entry, which no list shows.
  */
-import { crc32c } from "../../core/bytes";
-import { countedBytes, NAME_BYTES_MAX } from "../../core/text/problem-report";
-import type { Finding, Problem } from "../../core/wire/problems";
+import { crc32c } from "../../core/bytes.ts";
+import { countedBytes, NAME_BYTES_MAX } from "../../core/text/problem-report.ts";
+import type { Finding, Problem } from "../../core/wire/problems.ts";
 
 const MARK = "\t\t";
 const HASHES_MAX = 20;

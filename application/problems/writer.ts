@@ -1,11 +1,11 @@
 /** Writes or deletes one key at a time by compare-and-swap, so it never overwrites another board's change. */
-import type { Call } from "../../core/client/call";
-import type { Client } from "../../core/client/client";
-import { TRANSACTION } from "../../core/command";
-import { TARGET_MOD_REVISION } from "../../core/program";
-import { CONFLICT, DONE } from "../../core/reasons";
-import { Draft } from "../calls/transaction";
-import { BackgroundRequest } from "../runtime/background-request";
+import type { Call } from "../../core/client/call.ts";
+import type { Client } from "../../core/client/client.ts";
+import { TRANSACTION } from "../../core/command.ts";
+import { TARGET_MOD_REVISION } from "../../core/program.ts";
+import { CONFLICT, DONE } from "../../core/reasons.ts";
+import { Draft } from "../calls/transaction.ts";
+import { BackgroundRequest } from "../runtime/background-request.ts";
 
 /**
  * The extra pause before a refused write is retried, because even a refused write is a log entry that wears the flash.

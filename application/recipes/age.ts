@@ -6,16 +6,16 @@
  *   sent at second   10   11   12   13
  *   revision         40   40   43   43       a key of revision 42 is no older than second 11
  */
-import type { Call } from "../../core/client/call";
-import type { Client } from "../../core/client/client";
-import { DRIFT_PER_MILLE } from "../../core/configuration";
-import { DONE, KEY_NOT_FOUND } from "../../core/reasons";
-import { hasLapsed } from "../access/view";
-import { Cluster } from "../cluster";
-import { BackgroundRequest } from "../runtime/background-request";
-import { type Data, keyFrom } from "../runtime/data";
-import type { Activity, Runtime } from "../runtime/runtime";
-import { RevisionTimes } from "./revision-times";
+import type { Call } from "../../core/client/call.ts";
+import type { Client } from "../../core/client/client.ts";
+import { DRIFT_PER_MILLE } from "../../core/configuration.ts";
+import { DONE, KEY_NOT_FOUND } from "../../core/reasons.ts";
+import { hasLapsed } from "../access/view.ts";
+import { Cluster } from "../cluster.ts";
+import { BackgroundRequest } from "../runtime/background-request.ts";
+import { type Data, keyFrom } from "../runtime/data.ts";
+import type { Activity, Runtime } from "../runtime/runtime.ts";
+import { RevisionTimes } from "./revision-times.ts";
 
 const PROBE_MS = 1000;
 

@@ -6,13 +6,13 @@
  * A work function that blocks the board also makes it lose the lease, and that does count as a failure. The board can
  * tell blocking from an outage, because its turns go on during an outage.
  */
-import { noteOf, noteText } from "../../core/client/keys";
-import { bytesOf } from "../../core/client/recipes/names";
-import { OUTLASTING, Wait } from "../calls/waiting";
-import type { Lease } from "../job/lease";
-import type { Activity } from "../runtime/runtime";
-import { letterOf } from "./backoff";
-import type { Receipts } from "./receipts";
+import { noteOf, noteText } from "../../core/client/keys.ts";
+import { bytesOf } from "../../core/client/recipes/names.ts";
+import { OUTLASTING, Wait } from "../calls/waiting.ts";
+import type { Lease } from "../job/lease.ts";
+import type { Activity } from "../runtime/runtime.ts";
+import { letterOf } from "./backoff.ts";
+import type { Receipts } from "./receipts.ts";
 
 export class Attempt implements Activity {
 	isOver = false;

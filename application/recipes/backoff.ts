@@ -8,7 +8,7 @@
  * The board that has failed last takes no other item while it waits, so a single board keeps the order of the items.
  * The other boards go on with the next items.
  */
-import type { Note } from "../../core/client/keys";
+import type { Note } from "../../core/client/keys.ts";
 
 /** A queue item's first backoff, which doubles with each further failure. */
 const BACKOFF_MS_MIN = 1000;

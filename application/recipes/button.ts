@@ -3,18 +3,18 @@
  * only the board that learns that it has won calls its callback. PRESS and TAKEN have the same length, so either can
  * overwrite the other in a full store.
  */
-import type { Client } from "../../core/client/client";
-import { bytesOf } from "../../core/client/recipes/names";
-import { CONFLICT, DONE } from "../../core/reasons";
-import { CALLBACK_WATCH } from "../../core/text/thrown";
-import { type Entry, NO_STATE } from "../access/view";
-import { Cluster } from "../cluster";
-import { BackgroundRequest } from "../runtime/background-request";
-import { checkOptions, type Data, keyFrom, textOf } from "../runtime/data";
-import { guarded } from "../runtime/errors";
-import { type Activity, LOOK_MS, type Runtime } from "../runtime/runtime";
-import { agesOf } from "./age";
-import { PRESS, TAKEN } from "./press";
+import type { Client } from "../../core/client/client.ts";
+import { bytesOf } from "../../core/client/recipes/names.ts";
+import { CONFLICT, DONE } from "../../core/reasons.ts";
+import { CALLBACK_WATCH } from "../../core/text/thrown.ts";
+import { type Entry, NO_STATE } from "../access/view.ts";
+import { Cluster } from "../cluster.ts";
+import { BackgroundRequest } from "../runtime/background-request.ts";
+import { checkOptions, type Data, keyFrom, textOf } from "../runtime/data.ts";
+import { guarded } from "../runtime/errors.ts";
+import { type Activity, LOOK_MS, type Runtime } from "../runtime/runtime.ts";
+import { agesOf } from "./age.ts";
+import { PRESS, TAKEN } from "./press.ts";
 
 /** A button press that may be older than this is ignored. The time is long enough for a leader election. */
 const FRESH_MS = 10_000;

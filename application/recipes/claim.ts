@@ -1,17 +1,17 @@
 /** A queue item while this board holds it. The claim is attached to the board's lease, so it ends if the board dies. */
-import { CLAIM, NOTE, type Note, noteText } from "../../core/client/keys";
-import { bytesOf, keyOf, nextKey } from "../../core/client/recipes/names";
-import { TARGET_LEASE, TARGET_MOD_REVISION, TARGET_VALUE } from "../../core/program";
-import { NO_SPACE } from "../../core/reasons";
-import type { Entry } from "../access/view";
-import { Draft } from "../calls/transaction";
-import { ignoring, Wait } from "../calls/waiting";
-import type { Lease } from "../job/lease";
-import { type CallOptions, checkCall, checkOptions, type Data, keyFrom, valueFrom } from "../runtime/data";
-import { Attempt } from "./attempt";
-import { afterFailure, boundsDeliveries, letterOf, type Patience } from "./backoff";
-import type { Receipts } from "./receipts";
-import { adding, planUpdate } from "./values";
+import { CLAIM, NOTE, type Note, noteText } from "../../core/client/keys.ts";
+import { bytesOf, keyOf, nextKey } from "../../core/client/recipes/names.ts";
+import { TARGET_LEASE, TARGET_MOD_REVISION, TARGET_VALUE } from "../../core/program.ts";
+import { NO_SPACE } from "../../core/reasons.ts";
+import type { Entry } from "../access/view.ts";
+import { Draft } from "../calls/transaction.ts";
+import { ignoring, Wait } from "../calls/waiting.ts";
+import type { Lease } from "../job/lease.ts";
+import { type CallOptions, checkCall, checkOptions, type Data, keyFrom, valueFrom } from "../runtime/data.ts";
+import { Attempt } from "./attempt.ts";
+import { afterFailure, boundsDeliveries, letterOf, type Patience } from "./backoff.ts";
+import type { Receipts } from "./receipts.ts";
+import { adding, planUpdate } from "./values.ts";
 
 /**
  * Changes that `Item.finish` makes in the same transaction in which it removes the item.

@@ -3,14 +3,14 @@
  * member that was the Raft leader at the push. A board that has read that clock can tell later, by its own clock,
  * whether the item may have expired. Any other board cannot know the age, and treats the item as expired.
  */
-import type { Call } from "../../core/client/call";
-import type { Client } from "../../core/client/client";
-import type { Note } from "../../core/client/keys";
-import { OPERATION_METRICS } from "../../core/wire/client-messages";
-import { KeyRequest, Wait } from "../calls/waiting";
-import { DRIFT } from "../job/lease";
-import { type Report, reportOf } from "../member/report";
-import type { Runtime } from "../runtime/runtime";
+import type { Call } from "../../core/client/call.ts";
+import type { Client } from "../../core/client/client.ts";
+import type { Note } from "../../core/client/keys.ts";
+import { OPERATION_METRICS } from "../../core/wire/client-messages.ts";
+import { KeyRequest, Wait } from "../calls/waiting.ts";
+import { DRIFT } from "../job/lease.ts";
+import { type Report, reportOf } from "../member/report.ts";
+import type { Runtime } from "../runtime/runtime.ts";
 
 /** How many leaders' clock readings a board keeps, to tell when queue items expire. */
 const CLOCKS_MAX = 3;

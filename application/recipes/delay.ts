@@ -1,7 +1,7 @@
 /** The timers TON and TOF of IEC 61131-3, in one function. */
-import { Cluster } from "../cluster";
-import { BEHIND_MS_MAX, type WithDelays } from "../problems/delays-behind";
-import { checkOptions, checkRange, WEEK_MS } from "../runtime/data";
+import { Cluster } from "../cluster.ts";
+import { BEHIND_MS_MAX, type WithDelays } from "../problems/delays-behind.ts";
+import { checkOptions, checkRange, WEEK_MS } from "../runtime/data.ts";
 
 /** The values of `fallsMs` before and after the time in which a delay is behind. */
 const NOT_YET = -1;

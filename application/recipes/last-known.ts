@@ -1,16 +1,16 @@
 /** Settings that a board can read before any leader answers, and their age. */
-import { compare } from "../../core/bytes";
-import type { Call } from "../../core/client/call";
-import type { Client } from "../../core/client/client";
-import { keyOf } from "../../core/client/recipes/names";
-import { DONE, KEY_NOT_FOUND } from "../../core/reasons";
-import { CALLBACK_WATCH } from "../../core/text/thrown";
-import { hasLapsed, NO_STATE, type View } from "../access/view";
-import { Cluster } from "../cluster";
-import { noteRead } from "../job/guesses";
-import { SECONDS_MAX, SECONDS_MIN } from "../job/lease";
-import { SavedKeys } from "../member/saved-keys";
-import { BackgroundRequest } from "../runtime/background-request";
+import { compare } from "../../core/bytes.ts";
+import type { Call } from "../../core/client/call.ts";
+import type { Client } from "../../core/client/client.ts";
+import { keyOf } from "../../core/client/recipes/names.ts";
+import { DONE, KEY_NOT_FOUND } from "../../core/reasons.ts";
+import { CALLBACK_WATCH } from "../../core/text/thrown.ts";
+import { hasLapsed, NO_STATE, type View } from "../access/view.ts";
+import { Cluster } from "../cluster.ts";
+import { noteRead } from "../job/guesses.ts";
+import { SECONDS_MAX, SECONDS_MIN } from "../job/lease.ts";
+import { SavedKeys } from "../member/saved-keys.ts";
+import { BackgroundRequest } from "../runtime/background-request.ts";
 import {
 	type AsBytes,
 	bytesFrom,
@@ -20,9 +20,9 @@ import {
 	keyFrom,
 	textOf,
 	valueAs,
-} from "../runtime/data";
-import { guarded } from "../runtime/errors";
-import type { Activity, Runtime } from "../runtime/runtime";
+} from "../runtime/data.ts";
+import { guarded } from "../runtime/errors.ts";
+import type { Activity, Runtime } from "../runtime/runtime.ts";
 
 const SECONDS = 10;
 /**

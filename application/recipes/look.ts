@@ -2,13 +2,13 @@
  * Scans a work queue from its oldest item to the first one that this board may lock and process. The scan may be spread
  * over several turns.
  */
-import { CLAIM, isItem, isNote, NOTE, noteOf, spellingOf } from "../../core/client/keys";
-import { endOf, keyOf, SORTABLE_BYTES } from "../../core/client/recipes/names";
-import type { Entry, View } from "../access/view";
-import { isInherited } from "../member/inherited";
-import { boundsDeliveries, isFreeFor, letterOf, type Patience } from "./backoff";
-import type { Offer } from "./claim";
-import type { Receipts } from "./receipts";
+import { CLAIM, isItem, isNote, NOTE, noteOf, spellingOf } from "../../core/client/keys.ts";
+import { endOf, keyOf, SORTABLE_BYTES } from "../../core/client/recipes/names.ts";
+import type { Entry, View } from "../access/view.ts";
+import { isInherited } from "../member/inherited.ts";
+import { boundsDeliveries, isFreeFor, letterOf, type Patience } from "./backoff.ts";
+import type { Offer } from "./claim.ts";
+import type { Receipts } from "./receipts.ts";
 
 /**
  * A scan of the queue stops after this many items that wait for a retry. That bounds the scan's work, and the number of

@@ -1,13 +1,13 @@
 /** A counter that sums up pulses in RAM, and periodically adds the sum to its key in the store. */
-import { CALLBACK_COUNTER } from "../../core/text/thrown";
-import type { Finding } from "../../core/wire/problems";
-import { OUTLASTING, Wait } from "../calls/waiting";
-import type { Cluster } from "../cluster";
-import { type CallOptions, checkCall, checkOptions, checkRange, type Data, keyFrom, textOf } from "../runtime/data";
-import { CLOSED, ClusterError, guarded } from "../runtime/errors";
-import type { Activity } from "../runtime/runtime";
-import { Receipts } from "./receipts";
-import { adding, planUpdate } from "./values";
+import { CALLBACK_COUNTER } from "../../core/text/thrown.ts";
+import type { Finding } from "../../core/wire/problems.ts";
+import { OUTLASTING, Wait } from "../calls/waiting.ts";
+import type { Cluster } from "../cluster.ts";
+import { type CallOptions, checkCall, checkOptions, checkRange, type Data, keyFrom, textOf } from "../runtime/data.ts";
+import { CLOSED, ClusterError, guarded } from "../runtime/errors.ts";
+import type { Activity } from "../runtime/runtime.ts";
+import { Receipts } from "./receipts.ts";
+import { adding, planUpdate } from "./values.ts";
 
 const SECONDS = 60;
 const SECONDS_MAX = 86_400;

@@ -3,18 +3,18 @@
  * claim that is attached to its lease, so the item returns to the queue if the board dies or is cut off.
  * core/client/keys.ts shows the keys.
  */
-import { ASIDE, CLAIM, isAside, isItem, isNote, NOTE, noteOf, noteText, spellingOf } from "../../core/client/keys";
-import { bytesOf, keyOf, SORTABLE_BYTES, sortable } from "../../core/client/recipes/names";
-import { TARGET_MOD_REVISION } from "../../core/program";
-import { KEY_TOO_LARGE, NO_SPACE } from "../../core/reasons";
-import type { Entry } from "../access/view";
-import { TTL_SECONDS_MAX } from "../calls/expiry";
-import { rejecting } from "../calls/promised";
-import { Draft } from "../calls/transaction";
-import { OUTLASTING, Wait, type WaitOptions } from "../calls/waiting";
-import { Cluster } from "../cluster";
-import { LEASE_SECONDS, Lease, SECONDS_MAX, SECONDS_MIN } from "../job/lease";
-import { AsideItems } from "../problems/aside";
+import { ASIDE, CLAIM, isAside, isItem, isNote, NOTE, noteOf, noteText, spellingOf } from "../../core/client/keys.ts";
+import { bytesOf, keyOf, SORTABLE_BYTES, sortable } from "../../core/client/recipes/names.ts";
+import { TARGET_MOD_REVISION } from "../../core/program.ts";
+import { KEY_TOO_LARGE, NO_SPACE } from "../../core/reasons.ts";
+import type { Entry } from "../access/view.ts";
+import { TTL_SECONDS_MAX } from "../calls/expiry.ts";
+import { rejecting } from "../calls/promised.ts";
+import { Draft } from "../calls/transaction.ts";
+import { OUTLASTING, Wait, type WaitOptions } from "../calls/waiting.ts";
+import { Cluster } from "../cluster.ts";
+import { LEASE_SECONDS, Lease, SECONDS_MAX, SECONDS_MIN } from "../job/lease.ts";
+import { AsideItems } from "../problems/aside.ts";
 import {
 	type AsBytes,
 	bytesOfKept,
@@ -29,14 +29,14 @@ import {
 	type ReadOptions,
 	valueFrom,
 	withoutIndex,
-} from "../runtime/data";
-import { indexOfSource, keepSource } from "../runtime/problem-sources";
-import type { Activity, Runtime } from "../runtime/runtime";
-import type { Item, Terms } from "./claim";
-import { expiringNote } from "./clocks";
-import { Queued, Receipts } from "./receipts";
-import { EXPIRED, Taker } from "./taker";
-import { Worker } from "./worker";
+} from "../runtime/data.ts";
+import { indexOfSource, keepSource } from "../runtime/problem-sources.ts";
+import type { Activity, Runtime } from "../runtime/runtime.ts";
+import type { Item, Terms } from "./claim.ts";
+import { expiringNote } from "./clocks.ts";
+import { Queued, Receipts } from "./receipts.ts";
+import { EXPIRED, Taker } from "./taker.ts";
+import { Worker } from "./worker.ts";
 
 /** How many bytes the longest key of a queue item adds to the queue's name. */
 const OWN_BYTES = 1 + SORTABLE_BYTES + CLAIM.length;

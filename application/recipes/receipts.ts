@@ -14,19 +14,19 @@
  * because the receipt is created before the first attempt: no attempt can succeed once the receipt is gone, and a write
  * whose answer was lost then ends as OUTCOME_UNKNOWN.
  */
-import { isBookkeeping, RECEIPTS, spellingOf } from "../../core/client/keys";
-import { bytesOf } from "../../core/client/recipes/names";
-import { TARGET_MOD_REVISION } from "../../core/program";
-import { BUSY, DONE, NO_SPACE, OUTCOME_UNKNOWN } from "../../core/reasons";
-import type { Entry } from "../access/view";
-import { CALLS_MAX } from "../calls/promised";
-import { Draft } from "../calls/transaction";
-import { type Step, Wait } from "../calls/waiting";
-import { Cluster } from "../cluster";
-import { ClusterError } from "../runtime/errors";
-import type { Activity, Runtime } from "../runtime/runtime";
-import { Clocks } from "./clocks";
-import { TICKET, Tickets, ticketFor } from "./tickets";
+import { isBookkeeping, RECEIPTS, spellingOf } from "../../core/client/keys.ts";
+import { bytesOf } from "../../core/client/recipes/names.ts";
+import { TARGET_MOD_REVISION } from "../../core/program.ts";
+import { BUSY, DONE, NO_SPACE, OUTCOME_UNKNOWN } from "../../core/reasons.ts";
+import type { Entry } from "../access/view.ts";
+import { CALLS_MAX } from "../calls/promised.ts";
+import { Draft } from "../calls/transaction.ts";
+import { type Step, Wait } from "../calls/waiting.ts";
+import { Cluster } from "../cluster.ts";
+import { ClusterError } from "../runtime/errors.ts";
+import type { Activity, Runtime } from "../runtime/runtime.ts";
+import { Clocks } from "./clocks.ts";
+import { TICKET, Tickets, ticketFor } from "./tickets.ts";
 
 /**
  * The first character of a receipt (idempotency record) that other writers may delete, because its owner detects the

@@ -8,16 +8,16 @@
  * Older waiters can only leave the queue or lower their amounts, so an outdated copy of the store never underestimates
  * what is in use (../job/campaign.ts).
  */
-import type { Call } from "../../core/client/call";
-import type { Client } from "../../core/client/client";
-import { isSharing, SHARING } from "../../core/client/keys";
-import { DONE } from "../../core/reasons";
-import type { Entry } from "../access/view";
-import { Cluster } from "../cluster";
-import { Campaign, checkCampaign, type Job, LEAD_OPTIONS, type LeadOptions } from "../job/campaign";
-import { Place } from "../job/place";
-import { checkOptions, checkRange, type Data, keyFrom, textOf } from "../runtime/data";
-import type { Runtime } from "../runtime/runtime";
+import type { Call } from "../../core/client/call.ts";
+import type { Client } from "../../core/client/client.ts";
+import { isSharing, SHARING } from "../../core/client/keys.ts";
+import { DONE } from "../../core/reasons.ts";
+import type { Entry } from "../access/view.ts";
+import { Cluster } from "../cluster.ts";
+import { Campaign, checkCampaign, type Job, LEAD_OPTIONS, type LeadOptions } from "../job/campaign.ts";
+import { Place } from "../job/place.ts";
+import { checkOptions, checkRange, type Data, keyFrom, textOf } from "../runtime/data.ts";
+import type { Runtime } from "../runtime/runtime.ts";
 
 /** The options of `share`. */
 export interface ShareOptions extends Omit<LeadOptions, "label" | "allowManyHoldersAfterMs"> {

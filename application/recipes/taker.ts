@@ -2,19 +2,19 @@
  * Finds the next item of a queue, and claims it. On its way it removes expired items, and sets aside (as dead letters)
  * the items that have used up their tries. backoff.ts decides when an item that has failed gets another try.
  */
-import { ASIDE, CLAIM, NOTE } from "../../core/client/keys";
-import { keyOf, sortable } from "../../core/client/recipes/names";
-import { TARGET_MOD_REVISION } from "../../core/program";
-import { type Entry, NO_STATE, type View } from "../access/view";
-import { Draft } from "../calls/transaction";
-import type { Wait } from "../calls/waiting";
-import { textOf, valueAs } from "../runtime/data";
-import { ClusterError } from "../runtime/errors";
-import { keepSource, TimedProblem } from "../runtime/problem-sources";
-import { delayOf, holdMs, letterOf } from "./backoff";
-import { boardOf, Claim, type Offer, type Terms } from "./claim";
-import { endOfForeign, itemOf, Look } from "./look";
-import type { Receipts } from "./receipts";
+import { ASIDE, CLAIM, NOTE } from "../../core/client/keys.ts";
+import { keyOf, sortable } from "../../core/client/recipes/names.ts";
+import { TARGET_MOD_REVISION } from "../../core/program.ts";
+import { type Entry, NO_STATE, type View } from "../access/view.ts";
+import { Draft } from "../calls/transaction.ts";
+import type { Wait } from "../calls/waiting.ts";
+import { textOf, valueAs } from "../runtime/data.ts";
+import { ClusterError } from "../runtime/errors.ts";
+import { keepSource, TimedProblem } from "../runtime/problem-sources.ts";
+import { delayOf, holdMs, letterOf } from "./backoff.ts";
+import { boardOf, Claim, type Offer, type Terms } from "./claim.ts";
+import { endOfForeign, itemOf, Look } from "./look.ts";
+import type { Receipts } from "./receipts.ts";
 
 /** The pause after the claim of an item has failed because the board's lease was gone. */
 const PAUSE_MS = 500;

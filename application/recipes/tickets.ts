@@ -8,11 +8,11 @@
  *
  * A ticket is only a hint, and no write depends on it for its correctness.
  */
-import { crc32c } from "../../core/bytes";
-import { OWN_PREFIX, RECEIPTS, spellingOf } from "../../core/client/keys";
-import { bytesOf, keyOf } from "../../core/client/recipes/names";
-import type { Entry } from "../access/view";
-import { ignoring, type Wait } from "../calls/waiting";
+import { crc32c } from "../../core/bytes.ts";
+import { OWN_PREFIX, RECEIPTS, spellingOf } from "../../core/client/keys.ts";
+import { bytesOf, keyOf } from "../../core/client/recipes/names.ts";
+import type { Entry } from "../access/view.ts";
+import { ignoring, type Wait } from "../calls/waiting.ts";
 
 /**
  * A writer that has lost a compare-and-swap asks other writers to let it go next by storing a ticket in the key of its

@@ -1,11 +1,11 @@
 /** The date and the time of day, for a program with a schedule. */
-import { DONE, OUTCOME_UNKNOWN } from "../../core/reasons";
-import { UTC_MS_MAX, UTC_MS_MIN } from "../../core/wire/time";
-import { Wait } from "../calls/waiting";
-import { Cluster } from "../cluster";
-import { type CallOptions, checkCall, checkOptions } from "../runtime/data";
-import { Keeper } from "../time/keeper";
-import { type LocalTime, Zone, zoneNote } from "../time/zone";
+import { DONE, OUTCOME_UNKNOWN } from "../../core/reasons.ts";
+import { UTC_MS_MAX, UTC_MS_MIN } from "../../core/wire/time.ts";
+import { Wait } from "../calls/waiting.ts";
+import { Cluster } from "../cluster.ts";
+import { type CallOptions, checkCall, checkOptions } from "../runtime/data.ts";
+import { Keeper } from "../time/keeper.ts";
+import { type LocalTime, Zone, zoneNote } from "../time/zone.ts";
 
 const SERVER_LENGTH_MAX = 253;
 

@@ -1,10 +1,10 @@
 /** Read-modify-write operations on one key: `update`, and `add` for counters. */
-import { TARGET_MOD_REVISION } from "../../core/program";
-import { DONE } from "../../core/reasons";
-import { rejecting } from "../calls/promised";
-import type { Draft } from "../calls/transaction";
-import type { Wait } from "../calls/waiting";
-import type { Cluster } from "../cluster";
+import { TARGET_MOD_REVISION } from "../../core/program.ts";
+import { DONE } from "../../core/reasons.ts";
+import { rejecting } from "../calls/promised.ts";
+import type { Draft } from "../calls/transaction.ts";
+import type { Wait } from "../calls/waiting.ts";
+import type { Cluster } from "../cluster.ts";
 import {
 	type AsBytes,
 	bytesOfKept,
@@ -18,9 +18,9 @@ import {
 	textOf,
 	valueAs,
 	valueFrom,
-} from "../runtime/data";
-import type { Runtime } from "../runtime/runtime";
-import { Queued, Receipts } from "./receipts";
+} from "../runtime/data.ts";
+import type { Runtime } from "../runtime/runtime.ts";
+import { Queued, Receipts } from "./receipts.ts";
 
 /**
  * Reads a key, and adds a write of its new value to the transaction `draft`, conditional on the key being unchanged.

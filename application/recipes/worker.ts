@@ -1,10 +1,10 @@
 /** The loop of `Queue.work`. Only `close` ends it: every error is reported, and the item goes back to the queue. */
-import { CALLBACK_WORK } from "../../core/text/thrown";
-import { OUTLASTING, Wait } from "../calls/waiting";
-import { guarded, report } from "../runtime/errors";
-import type { Activity } from "../runtime/runtime";
-import type { Terms } from "./claim";
-import type { AnyClaim, Taker } from "./taker";
+import { CALLBACK_WORK } from "../../core/text/thrown.ts";
+import { OUTLASTING, Wait } from "../calls/waiting.ts";
+import { guarded, report } from "../runtime/errors.ts";
+import type { Activity } from "../runtime/runtime.ts";
+import type { Terms } from "./claim.ts";
+import type { AnyClaim, Taker } from "./taker.ts";
 
 /** The pause after the cluster has refused a worker's request for an item, for example for lack of rights. */
 const REFUSED_PAUSE_MS = 60_000;

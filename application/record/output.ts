@@ -4,11 +4,11 @@
  * key. The output also counts its running time and its starts.
  */
 
-import type { OutputDriver } from "../access/host";
-import { type OutputRecord, type Outputs, RestingOutput } from "../job/output";
-import type { Place } from "../job/place";
-import type { StoredState } from "./value";
-import type { RecordWriter } from "./writer";
+import type { OutputDriver } from "../access/host.ts";
+import { type OutputRecord, type Outputs, RestingOutput } from "../job/output.ts";
+import type { Place } from "../job/place.ts";
+import type { StoredState } from "./value.ts";
+import type { RecordWriter } from "./writer.ts";
 
 export class RecordedOutput extends RestingOutput {
 	override readonly record: OutputRecord;

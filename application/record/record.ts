@@ -31,20 +31,20 @@
  * Neither does an output without a job. Its board signs the state with a lease, so that the state is unknown once the
  * board has died. If several boards keep one such record, it has their sums, and says "on" while any of them is on.
  */
-import { bytesOf } from "../../core/client/recipes/names";
-import type { Finding } from "../../core/wire/problems";
-import { Cluster } from "../cluster";
-import type { Campaign } from "../job/campaign";
-import { LEASE_SECONDS, Lease } from "../job/lease";
-import type { OutputMaker, OutputRecord, Outputs } from "../job/output";
-import { Place } from "../job/place";
-import { keyFrom, textOf } from "../runtime/data";
-import type { Activity, Runtime } from "../runtime/runtime";
-import { TokenBucket } from "../runtime/token-bucket";
-import { RecordedOutput } from "./output";
-import { isOff, type OutputState, outputState, presentState, type StoredState } from "./value";
-import { RecordWatch } from "./watch";
-import { RecordWriter } from "./writer";
+import { bytesOf } from "../../core/client/recipes/names.ts";
+import type { Finding } from "../../core/wire/problems.ts";
+import { Cluster } from "../cluster.ts";
+import type { Campaign } from "../job/campaign.ts";
+import { LEASE_SECONDS, Lease } from "../job/lease.ts";
+import type { OutputMaker, OutputRecord, Outputs } from "../job/output.ts";
+import { Place } from "../job/place.ts";
+import { keyFrom, textOf } from "../runtime/data.ts";
+import type { Activity, Runtime } from "../runtime/runtime.ts";
+import { TokenBucket } from "../runtime/token-bucket.ts";
+import { RecordedOutput } from "./output.ts";
+import { isOff, type OutputState, outputState, presentState, type StoredState } from "./value.ts";
+import { RecordWatch } from "./watch.ts";
+import { RecordWriter } from "./writer.ts";
 
 /** While an output is on, its running time is saved in its record in the store this often. */
 const SAVE_MS = 60_000;

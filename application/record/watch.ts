@@ -2,12 +2,12 @@
  * Works out since when a job's output pin has certainly been off on all boards, for its minimum off time. It watches
  * the key that records the pin's on/off state, and the queue of boards for the job (rules 4 to 6 of record.ts).
  */
-import { compare } from "../../core/bytes";
-import { EXCLUDING, isInQueueOf, SHARING, spelledLease } from "../../core/client/keys";
-import { type Entry, type Listener, NO_STATE, type View } from "../access/view";
-import { waitersIn } from "../job/waiters";
-import { textOf } from "../runtime/data";
-import { isOff, leaseOf, type RecordValue, recordOf } from "./value";
+import { compare } from "../../core/bytes.ts";
+import { EXCLUDING, isInQueueOf, SHARING, spelledLease } from "../../core/client/keys.ts";
+import { type Entry, type Listener, NO_STATE, type View } from "../access/view.ts";
+import { waitersIn } from "../job/waiters.ts";
+import { textOf } from "../runtime/data.ts";
+import { isOff, leaseOf, type RecordValue, recordOf } from "./value.ts";
 
 export class RecordWatch implements Listener {
 	readonly key: Uint8Array;

@@ -2,21 +2,21 @@
  * Writes an output's record: the key that stores an output pin's on/off state, running time and number of starts. Each
  * write is a compare-and-swap, so the time and the starts that this board has counted are added at most once.
  */
-import type { Call } from "../../core/client/call";
-import type { Client } from "../../core/client/client";
-import { EXCLUDING, leaseIdBound, waiterRange } from "../../core/client/keys";
-import { bytesOf } from "../../core/client/recipes/names";
-import { TRANSACTION } from "../../core/command";
-import { TARGET_CREATE_REVISION, TARGET_MOD_REVISION } from "../../core/program";
-import { DONE, OUTCOME_UNKNOWN } from "../../core/reasons";
-import { Draft } from "../calls/transaction";
-import type { Place } from "../job/place";
-import { BackgroundRequest } from "../runtime/background-request";
-import { textOf } from "../runtime/data";
-import { isPassing } from "../runtime/errors";
-import type { Runtime } from "../runtime/runtime";
-import { isOff, NO_JOB, type RecordValue, recordText, type StoredState } from "./value";
-import type { RecordWatch } from "./watch";
+import type { Call } from "../../core/client/call.ts";
+import type { Client } from "../../core/client/client.ts";
+import { EXCLUDING, leaseIdBound, waiterRange } from "../../core/client/keys.ts";
+import { bytesOf } from "../../core/client/recipes/names.ts";
+import { TRANSACTION } from "../../core/command.ts";
+import { TARGET_CREATE_REVISION, TARGET_MOD_REVISION } from "../../core/program.ts";
+import { DONE, OUTCOME_UNKNOWN } from "../../core/reasons.ts";
+import { Draft } from "../calls/transaction.ts";
+import type { Place } from "../job/place.ts";
+import { BackgroundRequest } from "../runtime/background-request.ts";
+import { textOf } from "../runtime/data.ts";
+import { isPassing } from "../runtime/errors.ts";
+import type { Runtime } from "../runtime/runtime.ts";
+import { isOff, NO_JOB, type RecordValue, recordText, type StoredState } from "./value.ts";
+import type { RecordWatch } from "./watch.ts";
 
 /** The pause after a refused write. It is long, because each refusal is a log entry that wears the flash. */
 const REFUSED_MS = 30_000;

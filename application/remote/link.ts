@@ -2,15 +2,15 @@
  * A client board's connection to the cluster. It authenticates with the board's own client key, and follows the members
  * when their addresses change.
  */
-import { Client } from "../../core/client/client";
-import { NO_ENDPOINT } from "../../core/client/endpoints";
-import { COMMAND_OVERHEAD_BYTES } from "../../core/client/limits";
-import { Scout, type ScoutDriver } from "../../core/client/scout";
-import { DATAGRAM_BYTES } from "../../core/limits";
-import type { Cipher, Network } from "../../core/ports";
-import { ClientNetwork } from "../../core/secure/client-network";
-import { type ClientKey, ClientSeal } from "../../core/secure/client-seal";
-import type { Host, Route } from "../access/host";
+import { Client } from "../../core/client/client.ts";
+import { NO_ENDPOINT } from "../../core/client/endpoints.ts";
+import { COMMAND_OVERHEAD_BYTES } from "../../core/client/limits.ts";
+import { Scout, type ScoutDriver } from "../../core/client/scout.ts";
+import { DATAGRAM_BYTES } from "../../core/limits.ts";
+import type { Cipher, Network } from "../../core/ports.ts";
+import { ClientNetwork } from "../../core/secure/client-network.ts";
+import { type ClientKey, ClientSeal } from "../../core/secure/client-seal.ts";
+import type { Host, Route } from "../access/host.ts";
 
 /** How often a client board that stays awake asks the leader for the members' current addresses. */
 const REFRESH_MS = 10_000;

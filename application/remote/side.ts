@@ -2,10 +2,10 @@
  * Access to the cluster (a `Side`) for a client board, or a process that has called `connect()`. Neither has a Raft
  * node or a copy of the store.
  */
-import { assert } from "../../core/assert";
-import type { Remote, Route } from "../access/host";
-import type { Side } from "../access/side";
-import { NO_STATE, type View } from "../access/view";
+import { assert } from "../../core/assert.ts";
+import type { Remote, Route } from "../access/host.ts";
+import type { Side } from "../access/side.ts";
+import { NO_STATE, type View } from "../access/view.ts";
 
 export class RemoteSide implements Side {
 	readonly isMember = false;

@@ -3,8 +3,8 @@
  * changed before it tries again, because each refused request is a log entry that wears the flash. A client cannot see
  * the store change, so it backs off instead.
  */
-import type { Call } from "../../core/client/call";
-import { TIMEOUT_MS } from "../../core/client/timing";
+import type { Call } from "../../core/client/call.ts";
+import { TIMEOUT_MS } from "../../core/client/timing.ts";
 import {
 	DONE,
 	FORBIDDEN,
@@ -13,12 +13,12 @@ import {
 	LEASE_NOT_FOUND,
 	reasonName,
 	VALUE_TOO_LARGE,
-} from "../../core/reasons";
-import type { Finding } from "../../core/wire/problems";
-import { Request } from "../access/call-queue";
-import { NO_STATE } from "../access/view";
-import { isLasting } from "./errors";
-import type { Runtime } from "./runtime";
+} from "../../core/reasons.ts";
+import type { Finding } from "../../core/wire/problems.ts";
+import { Request } from "../access/call-queue.ts";
+import { NO_STATE } from "../access/view.ts";
+import { isLasting } from "./errors.ts";
+import type { Runtime } from "./runtime.ts";
 
 const REFUSED_PAUSE_MS = 250;
 const REFUSED_PAUSE_MS_MAX = 60_000;

@@ -1,10 +1,10 @@
 /** Checks the arguments of an application, and converts between its strings and the store's bytes. */
 
-import { textFrom } from "../../core/bytes";
-import { bytesOf, copyOf } from "../../core/client/recipes/names";
-import type { Limits } from "../../core/limits";
-import { KEY_TOO_LARGE, VALUE_TOO_LARGE } from "../../core/reasons";
-import { ClusterError } from "./errors";
+import { textFrom } from "../../core/bytes.ts";
+import { bytesOf, copyOf } from "../../core/client/recipes/names.ts";
+import type { Limits } from "../../core/limits.ts";
+import { KEY_TOO_LARGE, VALUE_TOO_LARGE } from "../../core/reasons.ts";
+import { ClusterError } from "./errors.ts";
 
 /** A key or a value. A string is stored as UTF-8. A key must not be empty or begin with a zero byte. */
 export type Data = string | Uint8Array | ArrayBuffer;

@@ -1,5 +1,5 @@
 /** The error of a failed call, and the handling of exceptions in the program's callbacks. */
-import { nameError } from "../../core/assert";
+import { nameError } from "../../core/assert.ts";
 import {
 	DONE,
 	LEASE_LIMIT,
@@ -8,9 +8,9 @@ import {
 	OUTCOME_UNKNOWN,
 	reasonName,
 	SESSION_LIMIT,
-} from "../../core/reasons";
-import { CALLBACK_STOP, CALLBACK_WATCH, ERROR_NAMES } from "../../core/text/thrown";
-import type { Runtime } from "./runtime";
+} from "../../core/reasons.ts";
+import { CALLBACK_STOP, CALLBACK_WATCH, ERROR_NAMES } from "../../core/text/thrown.ts";
+import type { Runtime } from "./runtime.ts";
 
 /** How many frames of a stack trace are printed on the console. */
 const FRAMES_MAX = 6;

@@ -1,5 +1,5 @@
 /** A member's list of its own problems. The list is never changed in place, so an empty one allocates nothing. */
-import type { Finding } from "../../core/wire/problems";
+import type { Finding } from "../../core/wire/problems.ts";
 
 export const NONE: readonly never[] = Object.freeze([]);
 

@@ -2,8 +2,8 @@
  * Keeps the problems that belong to no running job or recipe, such as alarms. They remain after the `Cluster` is
  * closed.
  */
-import type { Finding } from "../../core/wire/problems";
-import type { Runtime } from "./runtime";
+import type { Finding } from "../../core/wire/problems.ts";
+import type { Runtime } from "./runtime.ts";
 
 /** Something that can report a problem and is not a running job or recipe, such as an alarm. */
 export interface ProblemSource {

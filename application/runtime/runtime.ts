@@ -1,15 +1,15 @@
 /** Runs a program's watches, jobs and calls. Its callbacks run only here, between two turns of the Raft node. */
 
-import type { Network } from "../../core/ports";
-import type { Finding } from "../../core/wire/problems";
-import { Calls } from "../access/call-queue";
-import type { Host } from "../access/host";
-import type { Side } from "../access/side";
-import type { View } from "../access/view";
-import { jobReport, workReport } from "../member/job-report";
-import type { Link } from "../member/link";
-import { MemberSide } from "../member/side";
-import { RemoteSide } from "../remote/side";
+import type { Network } from "../../core/ports.ts";
+import type { Finding } from "../../core/wire/problems.ts";
+import { Calls } from "../access/call-queue.ts";
+import type { Host } from "../access/host.ts";
+import type { Side } from "../access/side.ts";
+import type { View } from "../access/view.ts";
+import { jobReport, workReport } from "../member/job-report.ts";
+import type { Link } from "../member/link.ts";
+import { MemberSide } from "../member/side.ts";
+import { RemoteSide } from "../remote/side.ts";
 
 const IDLE_MS_MAX = 60_000;
 /** The longest time for which a board's restart or a process's exit waits for the promise of an `onStop`. */

@@ -10,17 +10,17 @@
  * The last message, the board's offer of its stamp, refers to the leader's clock, so it stays right however late it
  * arrives. Nothing is written to flash.
  */
-import { readIntegers, writeIntegers } from "../../core/bytes";
-import type { Call } from "../../core/client/call";
-import type { Client } from "../../core/client/client";
-import { DONE } from "../../core/reasons";
-import { OPERATION_TIME } from "../../core/wire/client-messages";
-import { TIME_AGE_MS, TIME_COLUMNS, TIME_STAMP_MS, UTC_MS_MAX } from "../../core/wire/time";
-import { Request } from "../access/call-queue";
-import { DRIFT } from "../job/lease";
-import { isLasting } from "../runtime/errors";
-import type { Activity, Runtime } from "../runtime/runtime";
-import { Sntp } from "./sntp";
+import { readIntegers, writeIntegers } from "../../core/bytes.ts";
+import type { Call } from "../../core/client/call.ts";
+import type { Client } from "../../core/client/client.ts";
+import { DONE } from "../../core/reasons.ts";
+import { OPERATION_TIME } from "../../core/wire/client-messages.ts";
+import { TIME_AGE_MS, TIME_COLUMNS, TIME_STAMP_MS, UTC_MS_MAX } from "../../core/wire/time.ts";
+import { Request } from "../access/call-queue.ts";
+import { DRIFT } from "../job/lease.ts";
+import { isLasting } from "../runtime/errors.ts";
+import type { Activity, Runtime } from "../runtime/runtime.ts";
+import { Sntp } from "./sntp.ts";
 
 /** A board asks the time server again when its last timestamp from a server is this old. */
 const REFRESH_MS = 3_600_000;

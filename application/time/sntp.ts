@@ -1,8 +1,8 @@
 /** Asks a time server (SNTP, RFC 4330). It ignores the answer's travel time, which is far below a second. */
-import type { Entropy } from "../../core/ports";
-import { UTC_MS_MIN } from "../../core/wire/time";
-import type { TimeSocket } from "../access/host";
-import { doubled } from "../runtime/background-request";
+import type { Entropy } from "../../core/ports.ts";
+import { UTC_MS_MIN } from "../../core/wire/time.ts";
+import type { TimeSocket } from "../access/host.ts";
+import { doubled } from "../runtime/background-request.ts";
 
 const PACKET_BYTES = 48;
 export const ORIGINATE_AT = 24;

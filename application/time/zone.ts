@@ -8,7 +8,7 @@
  *   │  └ hours WEST of UTC
  *   └ the name of standard time
  */
-import { DAY_MS, firstDayOf, weekdayOf, yearOf } from "./calendar";
+import { DAY_MS, firstDayOf, weekdayOf, yearOf } from "./calendar.ts";
 
 const HOUR_MS = 3_600_000;
 const OFFSET_HOURS_MAX = 24;

@@ -2,7 +2,7 @@
  * A set of keys in one buffer, each preceded by its length. In XS, an array of strings would take three times the
  * memory.
  */
-import { compare, copy } from "../../core/bytes";
+import { compare, copy } from "../../core/bytes.ts";
 
 export class KeySet {
 	private bytes = new Uint8Array(0);

@@ -3,14 +3,14 @@
  * reach back to the last revision that the watch has reported, the watch compares the keys that it knows with the
  * current ones, and reports the difference.
  */
-import { isHidden, mayBeHidden } from "../../core/client/keys";
-import { reasonName } from "../../core/reasons";
-import { CALLBACK_WATCH } from "../../core/text/thrown";
-import { type Entry, type Listener, NO_STATE, type View } from "../access/view";
-import { textOf, valueAs } from "../runtime/data";
-import { report } from "../runtime/errors";
-import type { Activity, Runtime } from "../runtime/runtime";
-import { KeySet } from "./key-set";
+import { isHidden, mayBeHidden } from "../../core/client/keys.ts";
+import { reasonName } from "../../core/reasons.ts";
+import { CALLBACK_WATCH } from "../../core/text/thrown.ts";
+import { type Entry, type Listener, NO_STATE, type View } from "../access/view.ts";
+import { textOf, valueAs } from "../runtime/data.ts";
+import { report } from "../runtime/errors.ts";
+import type { Activity, Runtime } from "../runtime/runtime.ts";
+import { KeySet } from "./key-set.ts";
 
 /**
  * The callback of `Cluster.watch`.

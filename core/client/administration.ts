@@ -2,11 +2,11 @@
  * Calls that administer the membership: read the members page (core/replica/admin/members.ts), and change the
  * configuration. As with the methods of `Client`, DONE means that an answer follows; any other result is a refusal.
  */
-import { readIntegers } from "../bytes";
-import { Configuration } from "../configuration";
-import { MEMBERS_OF_ANY, OPERATION_CHANGE, OPERATION_MEMBERS } from "../wire/client-messages";
-import { ConfigurationCodec } from "../wire/configuration";
-import type { Client } from "./client";
+import { readIntegers } from "../bytes.ts";
+import { Configuration } from "../configuration.ts";
+import { MEMBERS_OF_ANY, OPERATION_CHANGE, OPERATION_MEMBERS } from "../wire/client-messages.ts";
+import { ConfigurationCodec } from "../wire/configuration.ts";
+import type { Client } from "./client.ts";
 
 /** Asks the leader for the members. `MembersPage.read` reads the answer's bytes. */
 export function members(client: Client, call: number): number {

@@ -4,17 +4,17 @@
  *
  * The window is how many writes may be in flight at once.
  */
-import { assert } from "../assert";
-import { CLOSE, REGISTER, WINDOW } from "../command";
-import { BUSY, DONE, UNREACHABLE } from "../reasons";
-import { type ClientMessage, OPERATION_REGISTER, OPERATION_WRITE } from "../wire/client-messages";
-import { Call, DUE, FREE, HELD, QUEUED, RESTING } from "./call";
-import type { Endpoints } from "./endpoints";
-import { Leader } from "./leader";
-import { type ClientLimits, COMMAND_OVERHEAD_BYTES } from "./limits";
-import { Paths } from "./paths";
-import { Session } from "./session";
-import { Jitter, RETRY_MS_MAX, RETRY_MS_MIN } from "./timing";
+import { assert } from "../assert.ts";
+import { CLOSE, REGISTER, WINDOW } from "../command.ts";
+import { BUSY, DONE, UNREACHABLE } from "../reasons.ts";
+import { type ClientMessage, OPERATION_REGISTER, OPERATION_WRITE } from "../wire/client-messages.ts";
+import { Call, DUE, FREE, HELD, QUEUED, RESTING } from "./call.ts";
+import type { Endpoints } from "./endpoints.ts";
+import { Leader } from "./leader.ts";
+import { type ClientLimits, COMMAND_OVERHEAD_BYTES } from "./limits.ts";
+import { Paths } from "./paths.ts";
+import { Session } from "./session.ts";
+import { Jitter, RETRY_MS_MAX, RETRY_MS_MIN } from "./timing.ts";
 
 /** After OUT_OF_ORDER, so many writes are sent one at a time before the client widens its window again. */
 const WRITES_ALONE = 64;

@@ -2,11 +2,11 @@
  * The record of one call of a client, from its start to its answer. The client creates the records once and reuses
  * them.
  */
-import { assert } from "../assert";
-import { copy } from "../bytes";
-import { GRANT, TRANSACTION } from "../command";
-import { DONE, UNREACHABLE } from "../reasons";
-import type { ClientMessage } from "../wire/client-messages";
+import { assert } from "../assert.ts";
+import { copy } from "../bytes.ts";
+import { GRANT, TRANSACTION } from "../command.ts";
+import { DONE, UNREACHABLE } from "../reasons.ts";
+import type { ClientMessage } from "../wire/client-messages.ts";
 import {
 	isPaged,
 	OPERATION_KEEP_ALIVE,
@@ -24,7 +24,7 @@ import {
 	RESPONSE_SESSION,
 	RESPONSE_TERM,
 	RESPONSE_VERSION,
-} from "../wire/client-messages";
+} from "../wire/client-messages.ts";
 
 /** The record is free. */
 export const FREE = 0;

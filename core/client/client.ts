@@ -13,25 +13,25 @@
  * returns DONE, exactly one answer follows. Any other result is the reason of an immediate refusal, such as BAD_REQUEST
  * for a wrong argument, and no answer follows.
  */
-import { assert } from "../assert";
-import { CLOSE, COMMANDS, COMPARE_AND_PUT, DELETE, PUT, PUT_LEASED, REGISTER, U48_MAX } from "../command";
-import { BAD_REQUEST, BUSY, DONE, REQUEST_TOO_LARGE, UNREACHABLE } from "../reasons";
+import { assert } from "../assert.ts";
+import { CLOSE, COMMANDS, COMPARE_AND_PUT, DELETE, PUT, PUT_LEASED, REGISTER, U48_MAX } from "../command.ts";
+import { BAD_REQUEST, BUSY, DONE, REQUEST_TOO_LARGE, UNREACHABLE } from "../reasons.ts";
 import {
 	OPERATION_GET,
 	OPERATION_RANGE,
 	OPERATION_STATUS,
 	OPERATION_WATCH,
 	OPERATION_WRITE,
-} from "../wire/client-messages";
-import { Attempts } from "./attempts";
-import { ANSWERED, type Call, DUE, FREE, RESTING, WAITING } from "./call";
-import { Datagrams } from "./datagrams";
-import { Endpoints, NO_ENDPOINT } from "./endpoints";
-import type { Leader } from "./leader";
-import { type ClientLimits, isSlice, isWhole } from "./limits";
-import { Question } from "./question";
-import { onDatagram, onDeadline, onSilence, patienceMs } from "./retry-policy";
-import { TIMEOUT_MS } from "./timing";
+} from "../wire/client-messages.ts";
+import { Attempts } from "./attempts.ts";
+import { ANSWERED, type Call, DUE, FREE, RESTING, WAITING } from "./call.ts";
+import { Datagrams } from "./datagrams.ts";
+import { Endpoints, NO_ENDPOINT } from "./endpoints.ts";
+import type { Leader } from "./leader.ts";
+import { type ClientLimits, isSlice, isWhole } from "./limits.ts";
+import { Question } from "./question.ts";
+import { onDatagram, onDeadline, onSilence, patienceMs } from "./retry-policy.ts";
+import { TIMEOUT_MS } from "./timing.ts";
 
 /** The limit of a request is a u16 on the wire. Its operation and its flags are bytes. */
 const LIMIT_MAX = 0xffff;

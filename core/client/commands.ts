@@ -6,7 +6,7 @@
  * (core/replica/calls/command-filter.ts). The leader answers a command's first attempt with an offer, which all further
  * attempts carry. A call keeps the bit of its lane in `limit`, and its offer in `atRevision`.
  */
-import { BUSY, NOT_READY } from "../reasons";
+import { BUSY, NOT_READY } from "../reasons.ts";
 import {
 	type ClientMessage,
 	LANES,
@@ -15,11 +15,11 @@ import {
 	RESPONSE_REASON,
 	RESPONSE_SESSION,
 	RESPONSE_TERM,
-} from "../wire/client-messages";
-import type { Attempts } from "./attempts";
-import { ANSWERED, type Call, FREE, QUEUED, WAITING } from "./call";
-import type { Client } from "./client";
-import { SESSION_REST_MS } from "./timing";
+} from "../wire/client-messages.ts";
+import type { Attempts } from "./attempts.ts";
+import { ANSWERED, type Call, FREE, QUEUED, WAITING } from "./call.ts";
+import type { Client } from "./client.ts";
+import { SESSION_REST_MS } from "./timing.ts";
 
 const LANE_RULES = Object.freeze({ fillLane, onLaneResponse });
 

@@ -1,10 +1,10 @@
 /** Writes a client's calls into datagrams and reads responses from them, in buffers that are created once. */
-import { assert } from "../assert";
-import { writeIntegers } from "../bytes";
-import { Command, REGISTER, REVOKE } from "../command";
-import { APPEND_OVERHEAD_BYTES, DATAGRAM_BYTES } from "../limits";
-import { OPENING_BYTES, writeOpening } from "../opening";
-import { isUsersEnd, mayReachUsers, WITHOUT_USERS } from "../user-keys";
+import { assert } from "../assert.ts";
+import { writeIntegers } from "../bytes.ts";
+import { Command, REGISTER, REVOKE } from "../command.ts";
+import { APPEND_OVERHEAD_BYTES, DATAGRAM_BYTES } from "../limits.ts";
+import { OPENING_BYTES, writeOpening } from "../opening.ts";
+import { isUsersEnd, mayReachUsers, WITHOUT_USERS } from "../user-keys.ts";
 import {
 	ClientMessage,
 	isLeaseOperation,
@@ -20,13 +20,13 @@ import {
 	REQUEST_NUMBER,
 	REQUEST_OPERATION,
 	requestKind,
-} from "../wire/client-messages";
-import { Codec } from "../wire/codec";
-import { ACCEPTED, DROP_RECEIVER } from "../wire/drops";
-import { CLIENT_ID, Frame } from "../wire/frame";
-import { type Call, FENCED } from "./call";
-import { COMMAND_OVERHEAD_BYTES } from "./limits";
-import type { Session } from "./session";
+} from "../wire/client-messages.ts";
+import { Codec } from "../wire/codec.ts";
+import { ACCEPTED, DROP_RECEIVER } from "../wire/drops.ts";
+import { CLIENT_ID, Frame } from "../wire/frame.ts";
+import { type Call, FENCED } from "./call.ts";
+import { COMMAND_OVERHEAD_BYTES } from "./limits.ts";
+import type { Session } from "./session.ts";
 
 /** A fence revokes this lease, which no cluster has. So its reply, LEASE_NOT_FOUND, shows that the write had no effect. */
 const UNUSED_LEASE = 0xffff_ffff_ffff;

@@ -4,8 +4,8 @@
  * network).
  */
 
-import { assert } from "../assert";
-import { Columns } from "../columns";
+import { assert } from "../assert.ts";
+import { Columns } from "../columns.ts";
 
 /** Stands for a member index if the member is not listed, or the leader is not known. */
 export const NO_ENDPOINT = -1;

@@ -17,7 +17,7 @@
  *
  * A program may use such a spelling too. So a key counts as Balsa's only if its lease or its value also fits.
  */
-import { asciiOf, copy, utf8Of } from "../bytes";
+import { asciiOf, copy, utf8Of } from "../bytes.ts";
 
 /** The letter in the key of a waiter that wants a job or lock alone. It waits for all earlier waiters. */
 export const EXCLUDING = "w";

@@ -2,9 +2,9 @@
  * Chooses the member to ask. The client may ask any member. A member that does not lead answers with the leader's id
  * (Raft §8, thesis §6.2). This is only a hint: it may be old, and two members may name each other.
  */
-import type { Endpoints } from "./endpoints";
-import { NO_ENDPOINT } from "./endpoints";
-import type { Jitter } from "./timing";
+import type { Endpoints } from "./endpoints.ts";
+import { NO_ENDPOINT } from "./endpoints.ts";
+import type { Jitter } from "./timing.ts";
 
 export class Leader {
 	/** Member index of the last known leader, or NO_ENDPOINT. */

@@ -5,10 +5,10 @@
  * The holder of a lease may rely on it for `leaseSeconds`, counted from `Call.sentMs`, when it first sent the request.
  * Counting from the arrival of the answer is not safe, because the answer may have been delayed.
  */
-import { BAD_REQUEST } from "../reasons";
-import { OPERATION_KEEP_ALIVE, OPERATION_LEASE, OPERATION_LEASES } from "../wire/client-messages";
-import type { Client } from "./client";
-import type { Question } from "./question";
+import { BAD_REQUEST } from "../reasons.ts";
+import { OPERATION_KEEP_ALIVE, OPERATION_LEASE, OPERATION_LEASES } from "../wire/client-messages.ts";
+import type { Client } from "./client.ts";
+import type { Question } from "./question.ts";
 
 /**
  * Renews a lease for its full time. The answer carries `leaseSeconds`, or is LEASE_NOT_FOUND if the lease has ended.

@@ -1,5 +1,5 @@
 /** Every capacity of a client. Its constructor allocates all memory. */
-import { DATAGRAM_BYTES } from "../limits";
+import { DATAGRAM_BYTES } from "../limits.ts";
 
 /**
  * The most bytes that a command needs besides its key and value: the session prefix (core/opening.ts) and CBOR heads.

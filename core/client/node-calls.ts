@@ -2,7 +2,7 @@
  * Calls that a given member answers, and orders to the leader that are not writes. As with the methods of `Client`,
  * DONE means that an answer follows; any other result is a refusal.
  */
-import { BAD_REQUEST } from "../reasons";
+import { BAD_REQUEST } from "../reasons.ts";
 import {
 	OPERATION_DRAIN,
 	OPERATION_FOLLOWER_GET,
@@ -13,10 +13,10 @@ import {
 	OPERATION_PEERS,
 	OPERATION_TRANSFER,
 	OPERATION_UPDATE,
-} from "../wire/client-messages";
-import type { Client } from "./client";
-import { NO_ENDPOINT } from "./endpoints";
-import type { Question } from "./question";
+} from "../wire/client-messages.ts";
+import type { Client } from "./client.ts";
+import { NO_ENDPOINT } from "./endpoints.ts";
+import type { Question } from "./question.ts";
 
 /** A way for a member to serve a read: linearizably, after it has caught up with the leader's commit index. */
 export const LINEARIZABLE = 0;

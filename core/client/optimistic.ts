@@ -10,9 +10,9 @@
  *   SERIALIZABLE        As above, or a key or range that the transaction only read has changed. The result is as if
  *                       the transactions had run one after the other.
  */
-import { EQUAL, LESS, TARGET_COUNT, TARGET_MOD_REVISION } from "../program";
-import { DONE } from "../reasons";
-import type { TransactionBuilder } from "./transaction-builder";
+import { EQUAL, LESS, TARGET_COUNT, TARGET_MOD_REVISION } from "../program.ts";
+import { DONE } from "../reasons.ts";
+import type { TransactionBuilder } from "./transaction-builder.ts";
 
 export const SNAPSHOT_ISOLATION = 1;
 export const SERIALIZABLE = 2;

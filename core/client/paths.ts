@@ -6,11 +6,11 @@
  * A request, and the answer to a get, cannot be made shorter. For these, the client also asks the silent member for its
  * status. If the status arrives but the call's answer does not, the path carries only short datagrams.
  */
-import { Columns } from "../columns";
-import { TOO_LONG_FOR_PATH } from "../reasons";
-import { isPaged, responseKind, STATUS_RESPONSE } from "../wire/client-messages";
-import type { Call } from "./call";
-import { NO_ENDPOINT } from "./endpoints";
+import { Columns } from "../columns.ts";
+import { TOO_LONG_FOR_PATH } from "../reasons.ts";
+import { isPaged, responseKind, STATUS_RESPONSE } from "../wire/client-messages.ts";
+import type { Call } from "./call.ts";
+import { NO_ENDPOINT } from "./endpoints.ts";
 
 /** The largest page, which fits into every answer. */
 const PAGE_BYTES_MAX = 1360;

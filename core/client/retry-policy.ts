@@ -3,7 +3,7 @@
  * carries the same request number, session, sequence number and
  * bytes, unless it is a fence (FENCED). So the store applies a write once, however many copies arrive (Raft thesis §6.3).
  */
-import { CLOSE, isChangeable, REGISTER } from "../command";
+import { CLOSE, isChangeable, REGISTER } from "../command.ts";
 import {
 	BAD_REQUEST,
 	BUSY,
@@ -30,8 +30,8 @@ import {
 	TRANSFER_TIMEOUT,
 	TRANSFERRING,
 	UNFORMATTED,
-} from "../reasons";
-import type { ClientMessage } from "../wire/client-messages";
+} from "../reasons.ts";
+import type { ClientMessage } from "../wire/client-messages.ts";
 import {
 	isNodeLocal,
 	isPaged,
@@ -51,13 +51,13 @@ import {
 	RESPONSE_TERM,
 	responseKind,
 	STATUS_RESPONSE,
-} from "../wire/client-messages";
-import { CLIENT_ID } from "../wire/frame";
-import type { Attempts } from "./attempts";
-import { type Call, DUE, FENCED, RESTING, WAITING } from "./call";
-import type { Datagrams } from "./datagrams";
-import { type Endpoints, NO_ENDPOINT } from "./endpoints";
-import { endReason } from "./paths";
+} from "../wire/client-messages.ts";
+import { CLIENT_ID } from "../wire/frame.ts";
+import type { Attempts } from "./attempts.ts";
+import { type Call, DUE, FENCED, RESTING, WAITING } from "./call.ts";
+import type { Datagrams } from "./datagrams.ts";
+import { type Endpoints, NO_ENDPOINT } from "./endpoints.ts";
+import { endReason } from "./paths.ts";
 import {
 	ELECTION_REST_MS,
 	HOPS_MAX,
@@ -67,7 +67,7 @@ import {
 	SESSION_REST_MS,
 	TRANSFERRING_REST_MS,
 	WAIT_MS_MIN,
-} from "./timing";
+} from "./timing.ts";
 
 /** In `expected` of a transfer: the asked member did not answer and may have handed over. */
 const SILENT = 1;

@@ -13,19 +13,19 @@
  * An address that answers is never replaced, because the one that members use may not work from here. The scout's
  * questions take no room from the client's calls, do not wake a quiesced cluster, and allocate nothing.
  */
-import { readIntegers } from "../bytes";
+import { readIntegers } from "../bytes.ts";
 import {
 	ADDRESS_COLUMNS,
 	OPERATION_PEERS,
 	OPERATION_REGISTER,
 	PEERS_ADDRESSES,
 	REQUEST_NUMBER,
-} from "../wire/client-messages";
-import { DUE, WAITING } from "./call";
-import type { Client } from "./client";
-import { NO_ENDPOINT } from "./endpoints";
-import { onDatagram } from "./retry-policy";
-import { RETRY_MS_MIN } from "./timing";
+} from "../wire/client-messages.ts";
+import { DUE, WAITING } from "./call.ts";
+import type { Client } from "./client.ts";
+import { NO_ENDPOINT } from "./endpoints.ts";
+import { onDatagram } from "./retry-policy.ts";
+import { RETRY_MS_MIN } from "./timing.ts";
 
 /** The pause between two rounds of questions while a member is missing. It doubles from round to round. */
 const PAUSE_MS_MIN = 500;

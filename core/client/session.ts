@@ -2,7 +2,7 @@
  * The client's part of exactly-once writes (Raft thesis §6.3). Every write carries the session and a
  * sequence number. Each retry carries the same ones, so the store applies the write once.
  */
-import { DONE, OUTCOME_UNKNOWN } from "../reasons";
+import { DONE, OUTCOME_UNKNOWN } from "../reasons.ts";
 
 const SEQUENCE_MAX = 0xffffffff;
 /**

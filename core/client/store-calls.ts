@@ -2,9 +2,9 @@
  * Writes of more than one key, and leases. As for the client's verbs, DONE means that an answer follows, and any other
  * reason that none does.
  */
-import { COMPACT, DELETE_RANGE, GRANT, REVOKE, TRANSACTION } from "../command";
-import type { Client } from "./client";
-import type { TransactionBuilder } from "./transaction-builder";
+import { COMPACT, DELETE_RANGE, GRANT, REVOKE, TRANSACTION } from "../command.ts";
+import type { Client } from "./client.ts";
+import type { TransactionBuilder } from "./transaction-builder.ts";
 
 /**
  * Deletes the keys from `from` to `to` exclusive, in one revision. `prefixEnd` finds the `to` of a prefix. The answer

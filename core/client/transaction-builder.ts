@@ -9,9 +9,9 @@
  * Comparisons and operations may be added in any order. If a method returns anything but DONE, the program is
  * unchanged.
  */
-import { writeStringHeader } from "../byte-string";
-import { compare, copy, readArray, writeArray } from "../bytes";
-import { U48_MAX } from "../command";
+import { writeStringHeader } from "../byte-string.ts";
+import { compare, copy, readArray, writeArray } from "../bytes.ts";
+import { U48_MAX } from "../command.ts";
 import {
 	COMPARISON_INTEGERS,
 	HEADER_INTEGERS,
@@ -19,9 +19,9 @@ import {
 	PROGRAM_WIDTHS,
 	TRANSACTION_DELETE,
 	TRANSACTION_PUT,
-} from "../program";
-import { BAD_REQUEST, DONE, REQUEST_TOO_LARGE, TOO_MANY_OPERATIONS } from "../reasons";
-import { isSlice, isWhole } from "./limits";
+} from "../program.ts";
+import { BAD_REQUEST, DONE, REQUEST_TOO_LARGE, TOO_MANY_OPERATIONS } from "../reasons.ts";
+import { isSlice, isWhole } from "./limits.ts";
 
 /** Bytes of the longest header: the head of an array, and three numbers of up to 255. */
 const HEADER_BYTES_MAX = 7;

@@ -14,14 +14,14 @@
  * The events of one transaction have one revision. They may come in several answers. The revision is complete when the
  * next event has a higher one, or when `next` returns false and `isPartial` is false.
  */
-import { copy } from "../bytes";
-import { BUSY, COMPACTED, DONE, UNFORMATTED, WATCH_LIMIT } from "../reasons";
-import { AGE_UNKNOWN, OPERATION_WATCH } from "../wire/client-messages";
-import { EventReader } from "../wire/events";
-import { PAGE_PAIR } from "../wire/page";
-import type { Call } from "./call";
-import type { Client } from "./client";
-import { RETRY_MS_MAX, RETRY_MS_MIN, WAIT_MS_MIN } from "./timing";
+import { copy } from "../bytes.ts";
+import { BUSY, COMPACTED, DONE, UNFORMATTED, WATCH_LIMIT } from "../reasons.ts";
+import { AGE_UNKNOWN, OPERATION_WATCH } from "../wire/client-messages.ts";
+import { EventReader } from "../wire/events.ts";
+import { PAGE_PAIR } from "../wire/page.ts";
+import type { Call } from "./call.ts";
+import type { Client } from "./client.ts";
+import { RETRY_MS_MAX, RETRY_MS_MIN, WAIT_MS_MIN } from "./timing.ts";
 
 /** How long a member may wait for an event before it answers without one. */
 const WAIT_MS = 2000;

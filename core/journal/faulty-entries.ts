@@ -10,7 +10,7 @@
  * widened, so a range may include intact entries: only their checksum decides (`Journal.firstFaulty`). If the table of
  * repairs is full, entries stay missing until a snapshot covers them.
  */
-import { Columns } from "../columns";
+import { Columns } from "../columns.ts";
 
 /** The most ranges of missing entries. */
 const RANGES = 8;

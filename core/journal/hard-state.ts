@@ -28,11 +28,11 @@
  * may read as blank now and as something else later. So each boot skips a number, and erases a sector itself before it
  * starts to use that sector.
  */
-import { assert } from "../assert";
-import { crc32c, fill } from "../bytes";
-import { FORMAT_MOVED, FORMAT_VERSION, type Layout } from "./medium/layout";
-import { BLANK, type Medium, REGION_HARD_STATE } from "./medium/medium";
-import { HARD_STATE_DAMAGED, READY, UNKNOWN_FORMAT } from "./status";
+import { assert } from "../assert.ts";
+import { crc32c, fill } from "../bytes.ts";
+import { FORMAT_MOVED, FORMAT_VERSION, type Layout } from "./medium/layout.ts";
+import { BLANK, type Medium, REGION_HARD_STATE } from "./medium/medium.ts";
+import { HARD_STATE_DAMAGED, READY, UNKNOWN_FORMAT } from "./status.ts";
 
 export const SLOT_BYTES = 64;
 const CRC_AT = 60;

@@ -2,9 +2,9 @@
  * Finds out which entries a record holds. Header and trailer both say so, so the node knows this even if one of the two
  * has rotted.
  */
-import { PROGRAM_UNIT, RECORD_HEADER_BYTES, TRAILER_BYTES } from "./medium/layout";
-import type { Medium } from "./medium/medium";
-import { isTrailer, offsetSeed, type RecordHeader } from "./medium/record";
+import { PROGRAM_UNIT, RECORD_HEADER_BYTES, TRAILER_BYTES } from "./medium/layout.ts";
+import type { Medium } from "./medium/medium.ts";
+import { isTrailer, offsetSeed, type RecordHeader } from "./medium/record.ts";
 
 const U32 = 0x100000000;
 

@@ -2,7 +2,7 @@
  * The identity of a node: its id and incarnation in a cluster. It seeds every checksum of the journal, so bytes of
  * another node, another cluster or an earlier incarnation are always rejected.
  */
-import { crc32c } from "../bytes";
+import { crc32c } from "../bytes.ts";
 
 export interface Identity {
 	/** The high half of the cluster's id, which is 64 random bits; unsigned. */

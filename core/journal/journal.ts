@@ -12,18 +12,18 @@
  * - settled: known to be completely programmed, so that it cannot fade.
  * - rotted or rotten: corrupted after it was written correctly (bit rot).
  */
-import { assert } from "../assert";
-import { crc32c } from "../bytes";
-import type { HardState } from "./hard-state";
-import type { Log } from "./log";
-import { type EntryVisitor, LogReader, ROTTEN } from "./log-reader";
-import type { Medium } from "./medium/medium";
-import { RECORD_ENTRIES } from "./medium/record";
-import type { Outline } from "./outline";
-import { Scrubber } from "./scrubber";
-import { canMove, moveSlot, noteHead } from "./slot-moves";
-import { NO_SLOT, type SnapshotSlots } from "./snapshot-slots";
-import type { Superblock } from "./superblock";
+import { assert } from "../assert.ts";
+import { crc32c } from "../bytes.ts";
+import type { HardState } from "./hard-state.ts";
+import type { Log } from "./log.ts";
+import { type EntryVisitor, LogReader, ROTTEN } from "./log-reader.ts";
+import type { Medium } from "./medium/medium.ts";
+import { RECORD_ENTRIES } from "./medium/record.ts";
+import type { Outline } from "./outline.ts";
+import { Scrubber } from "./scrubber.ts";
+import { canMove, moveSlot, noteHead } from "./slot-moves.ts";
+import { NO_SLOT, type SnapshotSlots } from "./snapshot-slots.ts";
+import type { Superblock } from "./superblock.ts";
 
 /** Indexes are 48 bits wide. */
 const INDEX_END = 0x1000000000000;

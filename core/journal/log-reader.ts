@@ -4,17 +4,17 @@
  * returns bytes that fail their checksum: it marks such entries as faulty, and reads their repair record once there is
  * one (faulty-entries.ts).
  */
-import { assert } from "../assert";
-import { copy, crc32c } from "../bytes";
-import { ENTRY_HEADER_BYTES, entryLength, entryTerm } from "../entry";
-import { NO_REPAIR } from "./faulty-entries";
-import { identify } from "./identify";
-import type { Log } from "./log";
-import { RECORD_HEADER_BYTES, SECTOR_HEADER_BYTES } from "./medium/layout";
-import type { Medium } from "./medium/medium";
-import { offsetSeed, RECORD_PACKED, RECORD_REPAIR, RecordHeader, recordBytes } from "./medium/record";
-import { NO_SECTOR } from "./medium/ring";
-import { copyPlain, skipPlain } from "./plain-records";
+import { assert } from "../assert.ts";
+import { copy, crc32c } from "../bytes.ts";
+import { ENTRY_HEADER_BYTES, entryLength, entryTerm } from "../entry.ts";
+import { NO_REPAIR } from "./faulty-entries.ts";
+import { identify } from "./identify.ts";
+import type { Log } from "./log.ts";
+import { RECORD_HEADER_BYTES, SECTOR_HEADER_BYTES } from "./medium/layout.ts";
+import type { Medium } from "./medium/medium.ts";
+import { offsetSeed, RECORD_PACKED, RECORD_REPAIR, RecordHeader, recordBytes } from "./medium/record.ts";
+import { NO_SECTOR } from "./medium/ring.ts";
+import { copyPlain, skipPlain } from "./plain-records.ts";
 
 const DAMAGED = "a record of the log is damaged";
 /** Passed instead of an offset if the entry has rotted. */

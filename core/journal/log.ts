@@ -2,11 +2,11 @@
  * The log of entries on flash: records are written at the head of a ring of sectors. An append at an index that the log
  * already has replaces the entries from there on, so truncation erases nothing.
  */
-import { assert } from "../assert";
-import { copy, crc32c, fill } from "../bytes";
-import { ENTRY_HEADER_BYTES, entryLength, entryTerm } from "../entry";
-import type { Limits } from "../limits";
-import { FaultyEntries } from "./faulty-entries";
+import { assert } from "../assert.ts";
+import { copy, crc32c, fill } from "../bytes.ts";
+import { ENTRY_HEADER_BYTES, entryLength, entryTerm } from "../entry.ts";
+import type { Limits } from "../limits.ts";
+import { FaultyEntries } from "./faulty-entries.ts";
 import {
 	aligned,
 	type Layout,
@@ -17,8 +17,8 @@ import {
 	SECTOR_HEADER_BYTES,
 	sectorRoomBytes,
 	TRAILER_BYTES,
-} from "./medium/layout";
-import { BLANK, type Medium } from "./medium/medium";
+} from "./medium/layout.ts";
+import { BLANK, type Medium } from "./medium/medium.ts";
 import {
 	NO_TERM,
 	offsetSeed,
@@ -29,9 +29,9 @@ import {
 	RECORD_RESTART,
 	RECORD_TRUNCATION,
 	writeTrailer,
-} from "./medium/record";
-import { Ring } from "./medium/ring";
-import { type SectorHeader, sectorSeed, writeSectorHeader } from "./medium/sector";
+} from "./medium/record.ts";
+import { Ring } from "./medium/ring.ts";
+import { type SectorHeader, sectorSeed, writeSectorHeader } from "./medium/sector.ts";
 
 const U32 = 0x100000000;
 const OVERHEAD_BYTES = RECORD_HEADER_BYTES + TRAILER_BYTES;

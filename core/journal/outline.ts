@@ -2,9 +2,9 @@
  * What a boot needs to know about the entries of the log: their terms, and which of them are configurations. Recovery
  * collects this while it reads each record, so that the log need not be read a second time.
  */
-import { ENTRY_CONFIGURATION, ENTRY_HEADER_BYTES, entryTerm } from "../entry";
-import { RECORD_HEADER_BYTES } from "./medium/layout";
-import { RECORD_PACKED, type RecordHeader } from "./medium/record";
+import { ENTRY_CONFIGURATION, ENTRY_HEADER_BYTES, entryTerm } from "../entry.ts";
+import { RECORD_HEADER_BYTES } from "./medium/layout.ts";
+import { RECORD_PACKED, type RecordHeader } from "./medium/record.ts";
 
 export class Outline {
 	/** By run of entries that have the same term: that term. */

@@ -3,12 +3,12 @@
  * of one term, and continues the previous record. Nearly all records are plain. A boot reads thousands of them, and the
  * general path costs an interpreter several times as much for each. Callers use the general path for all other records.
  */
-import { CRC32C_RESIDUE, copy, crc32c } from "../bytes";
-import { ENTRY_CONFIGURATION, ENTRY_HEADER_BYTES } from "../entry";
-import type { Log } from "./log";
-import { PROGRAM_UNIT, RECORD_HEADER_BYTES, TRAILER_BYTES } from "./medium/layout";
-import type { Medium } from "./medium/medium";
-import { RECORD_ENTRIES, RECORD_MAGIC } from "./medium/record";
+import { CRC32C_RESIDUE, copy, crc32c } from "../bytes.ts";
+import { ENTRY_CONFIGURATION, ENTRY_HEADER_BYTES } from "../entry.ts";
+import type { Log } from "./log.ts";
+import { PROGRAM_UNIT, RECORD_HEADER_BYTES, TRAILER_BYTES } from "./medium/layout.ts";
+import type { Medium } from "./medium/medium.ts";
+import { RECORD_ENTRIES, RECORD_MAGIC } from "./medium/record.ts";
 
 /** The first two bytes of a plain record. */
 const PLAIN = RECORD_MAGIC + RECORD_ENTRIES * 0x100;

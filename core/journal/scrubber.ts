@@ -10,14 +10,14 @@
  * The scrubber writes nothing. The node arranges the repairs (core/replica/member.ts): other members send copies of
  * rotten entries, and a new snapshot replaces a rotten snapshot.
  */
-import { crc32c } from "../bytes";
-import { identify } from "./identify";
-import type { Log } from "./log";
-import { RECORD_HEADER_BYTES, SECTOR_HEADER_BYTES, SNAPSHOT_HEADER_BYTES } from "./medium/layout";
-import type { Medium } from "./medium/medium";
-import { RECORD_PACKED, RecordHeader, recordBytes } from "./medium/record";
-import { linkOf, NO_LINK } from "./medium/sector";
-import type { SnapshotSlots } from "./snapshot-slots";
+import { crc32c } from "../bytes.ts";
+import { identify } from "./identify.ts";
+import type { Log } from "./log.ts";
+import { RECORD_HEADER_BYTES, SECTOR_HEADER_BYTES, SNAPSHOT_HEADER_BYTES } from "./medium/layout.ts";
+import type { Medium } from "./medium/medium.ts";
+import { RECORD_PACKED, RecordHeader, recordBytes } from "./medium/record.ts";
+import { linkOf, NO_LINK } from "./medium/sector.ts";
+import type { SnapshotSlots } from "./snapshot-slots.ts";
 
 /** The results of `step`. WHOLE means that nothing needs a repair. */
 export const WHOLE = 0;

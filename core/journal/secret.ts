@@ -22,10 +22,10 @@
  *
  * Anyone who can read the flash can read the keys, including earlier keys that no renewal has erased yet.
  */
-import { CRC32C_RESIDUE, crc32c, isFilled } from "../bytes";
-import type { Flash } from "../ports";
-import { PROGRAM_UNIT } from "./medium/layout";
-import { type Medium, REGION_FORMAT } from "./medium/medium";
+import { CRC32C_RESIDUE, crc32c, isFilled } from "../bytes.ts";
+import type { Flash } from "../ports.ts";
+import { PROGRAM_UNIT } from "./medium/layout.ts";
+import { type Medium, REGION_FORMAT } from "./medium/medium.ts";
 
 export const SECRET_BYTES = 32;
 /** The offset in their sector at which the records begin. */

@@ -12,10 +12,10 @@
  * The next move waits for that. So there is at most one gap, which a boot knows, and no slot finds an old snapshot
  * header in its new window.
  */
-import { type HardState, LEAD_ERASES, SLOT_BYTES } from "./hard-state";
-import type { Layout } from "./medium/layout";
-import type { Ring } from "./medium/ring";
-import type { SnapshotSlots } from "./snapshot-slots";
+import { type HardState, LEAD_ERASES, SLOT_BYTES } from "./hard-state.ts";
+import type { Layout } from "./medium/layout.ts";
+import type { Ring } from "./medium/ring.ts";
+import type { SnapshotSlots } from "./snapshot-slots.ts";
 
 /** A move involves two windows, the other slot occupies a third, and the log needs the rest. */
 export const WINDOWS_MIN = 4;

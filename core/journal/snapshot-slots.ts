@@ -10,11 +10,11 @@
  *   | magic | format | sequence | index | zero  | term  | size | stream CRC | hash | blank  | crc | zeros | stream …
  *     u32     u32      u32        u48     u16     u32     u32    u32          u32             u32   (16)    (80)
  */
-import { assert } from "../assert";
-import { copy, crc32c, fill, isFilled } from "../bytes";
-import { aligned, FORMAT_VERSION, type Layout, SNAPSHOT_HEADER_BYTES, TABLE_VERSION } from "./medium/layout";
-import { BLANK, type Medium, REGION_SNAPSHOT } from "./medium/medium";
-import { READY, SNAPSHOT_DAMAGED, UNKNOWN_FORMAT } from "./status";
+import { assert } from "../assert.ts";
+import { copy, crc32c, fill, isFilled } from "../bytes.ts";
+import { aligned, FORMAT_VERSION, type Layout, SNAPSHOT_HEADER_BYTES, TABLE_VERSION } from "./medium/layout.ts";
+import { BLANK, type Medium, REGION_SNAPSHOT } from "./medium/medium.ts";
+import { READY, SNAPSHOT_DAMAGED, UNKNOWN_FORMAT } from "./status.ts";
 
 const SLOTS = 2;
 const CRC_AT = 60;

@@ -8,13 +8,13 @@
  *   | magic| format| unit | id  | cluster high | low     | incarn. | slot size  | size | sector size | kind | flags | tree | … | crc |
  *     u32    u8      u8     u16   u32            u32        u16       u16 sectors  u32    u32 (28)      u8     u8      u16        60
  */
-import { crc32c } from "../bytes";
-import { HardState } from "./hard-state";
-import { type Identity, identitySeed } from "./identity";
-import { FORMAT_VERSION, HARD_STATES, PROGRAM_UNIT } from "./medium/layout";
-import { type Medium, REGION_FORMAT } from "./medium/medium";
-import { laterKeys, readSecrets, type Secrets, settleSecrets, writeSecrets } from "./secret";
-import { READY, SUPERBLOCK_DAMAGED, UNFORMATTED, UNKNOWN_FORMAT } from "./status";
+import { crc32c } from "../bytes.ts";
+import { HardState } from "./hard-state.ts";
+import { type Identity, identitySeed } from "./identity.ts";
+import { FORMAT_VERSION, HARD_STATES, PROGRAM_UNIT } from "./medium/layout.ts";
+import { type Medium, REGION_FORMAT } from "./medium/medium.ts";
+import { laterKeys, readSecrets, type Secrets, settleSecrets, writeSecrets } from "./secret.ts";
+import { READY, SUPERBLOCK_DAMAGED, UNFORMATTED, UNKNOWN_FORMAT } from "./status.ts";
 
 export const SUPERBLOCK_BYTES = 64;
 /** Bytes of the unit that confirms that the format completed. */

@@ -3,10 +3,10 @@
  * since boot. No erase counters are stored: log sectors, snapshots and writes of the hard state all have sequence
  * numbers that count from the format, and the estimates follow from those. slot-moves.ts explains windows and homes.
  */
-import { type HardState, LEAD_ERASES, SLOT_BYTES } from "./hard-state";
-import type { Layout } from "./medium/layout";
-import type { Ring } from "./medium/ring";
-import type { SnapshotSlots } from "./snapshot-slots";
+import { type HardState, LEAD_ERASES, SLOT_BYTES } from "./hard-state.ts";
+import type { Layout } from "./medium/layout.ts";
+import type { Ring } from "./medium/ring.ts";
+import type { SnapshotSlots } from "./snapshot-slots.ts";
 
 /** Erase cycles that a sector endures, according to data sheets of NOR flash. */
 export const ERASES_MAX = 100_000;

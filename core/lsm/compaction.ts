@@ -10,11 +10,11 @@
  * when it is complete, so a merge that is abandoned or loses power leaves nothing to repair. Each level has its own
  * merge, and the one nearest to level 0 goes first, so flushes need not wait for a long merge of deeper levels.
  */
-import { copy } from "../bytes";
-import { WORK_BLOCK, WORK_RECORD } from "../work";
-import type { Merge } from "./merge";
-import type { RunWriter } from "./run-writer";
-import { LAST_LEVEL, NO_RUN, PRESENT, type Runs } from "./runs";
+import { copy } from "../bytes.ts";
+import { WORK_BLOCK, WORK_RECORD } from "../work.ts";
+import type { Merge } from "./merge.ts";
+import type { RunWriter } from "./run-writer.ts";
+import { LAST_LEVEL, NO_RUN, PRESENT, type Runs } from "./runs.ts";
 
 /** Runs of level 0 that are merged at once. */
 export const FLUSHES_PER_MERGE = 4;

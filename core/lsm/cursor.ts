@@ -6,9 +6,9 @@
  * A key has the same encoding in a snapshot (core/store/snapshot.ts), so merges and snapshot transfers only copy bytes.
  * A record with version 0 is a tombstone: it hides the key's records in older runs.
  */
-import { assert } from "../assert";
-import { readArray } from "../bytes";
-import { WORK_RECORD, Work } from "../work";
+import { assert } from "../assert.ts";
+import { readArray } from "../bytes.ts";
+import { WORK_RECORD, Work } from "../work.ts";
 
 export const RECORD_ARRAY = 0x86;
 export const RECORD_INTEGERS = 4;

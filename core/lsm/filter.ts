@@ -7,7 +7,7 @@
  * Filters are part of the stored format. A change to the hash or to the choice of line or bits (`probe` of core/bytes)
  * would hide the keys of existing tables, and so needs a new TABLE_VERSION.
  */
-import { hash } from "../bytes";
+import { hash } from "../bytes.ts";
 
 export const LINE_BYTES = 32;
 /** Bits of a line before its checksum. */

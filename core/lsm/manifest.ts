@@ -6,10 +6,10 @@
  * A run's checksum is the sum of the checksums of its tables, and a table's checksum covers those of its blocks. So the
  * manifest protects every record: a stale table is detected even if it is intact in itself.
  */
-import { atOnce, type Slices } from "../slices";
-import { LAST_LEVEL, NO_RUN, RUNS_MAX, type Runs } from "./runs";
-import { DAMAGED } from "./tables";
-import type { Tree } from "./tree";
+import { atOnce, type Slices } from "../slices.ts";
+import { LAST_LEVEL, NO_RUN, RUNS_MAX, type Runs } from "./runs.ts";
+import { DAMAGED } from "./tables.ts";
+import type { Tree } from "./tree.ts";
 
 const HEAD_BYTES = 5;
 const RUN_BYTES = 8;

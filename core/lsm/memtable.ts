@@ -3,8 +3,8 @@
  * log of its own, because after a restart the node applies the Raft log again from its snapshot. The memtable also
  * serves as the cursor over its own records.
  */
-import { copy, search, writeIntegers } from "../bytes";
-import { Cursor, keyHeadBytes, RECORD_ARRAY, RECORD_INTEGERS, type Row } from "./cursor";
+import { copy, search, writeIntegers } from "../bytes.ts";
+import { Cursor, keyHeadBytes, RECORD_ARRAY, RECORD_INTEGERS, type Row } from "./cursor.ts";
 
 /** The index has one entry for this many bytes of the buffer. */
 const BYTES_PER_RECORD = 36;

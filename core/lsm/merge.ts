@@ -4,14 +4,14 @@
  * cursors. Each of them remembers only a key between its steps, and then seeks that key again, or the lowest key above
  * it. This seek goes on where the cursors are if the tree was used only for puts in between.
  */
-import { compare } from "../bytes";
-import { WORK_RECORD, type Work } from "../work";
-import type { Cursor, Row } from "./cursor";
-import { leaseHash } from "./filter";
-import type { Memtable } from "./memtable";
-import { ALL_TABLES, RunCursor } from "./run-cursor";
-import { RUNS_MAX, type Runs } from "./runs";
-import type { Tables } from "./tables";
+import { compare } from "../bytes.ts";
+import { WORK_RECORD, type Work } from "../work.ts";
+import type { Cursor, Row } from "./cursor.ts";
+import { leaseHash } from "./filter.ts";
+import type { Memtable } from "./memtable.ts";
+import { ALL_TABLES, RunCursor } from "./run-cursor.ts";
+import { RUNS_MAX, type Runs } from "./runs.ts";
+import type { Tables } from "./tables.ts";
 
 /**
  * The most tombstones that `passTombstones` skips in one call. This saves a check for the end of the range after each.

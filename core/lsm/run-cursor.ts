@@ -1,9 +1,9 @@
 /** Reads the records of a run, with one block of it in RAM. */
-import { assert } from "../assert";
-import { compare, findArray } from "../bytes";
-import { Cursor, commonBytes, LEASE, type Row } from "./cursor";
-import type { Runs } from "./runs";
-import { BLOCK_HEAD_BYTES, CRC_BYTES, DAMAGED, TABLE_DAMAGED, type Tables } from "./tables";
+import { assert } from "../assert.ts";
+import { compare, findArray } from "../bytes.ts";
+import { Cursor, commonBytes, LEASE, type Row } from "./cursor.ts";
+import type { Runs } from "./runs.ts";
+import { BLOCK_HEAD_BYTES, CRC_BYTES, DAMAGED, TABLE_DAMAGED, type Tables } from "./tables.ts";
 
 /** In `nextBlock`: the table has no more blocks. */
 const NO_BLOCK = -1;

@@ -1,10 +1,10 @@
 /** Writes runs, one table at a time, to sectors that this boot has erased. A sector that fails is retired. */
-import { assert } from "../assert";
-import { WORK_TABLE_RECORD } from "../work";
-import type { RunCursor } from "./run-cursor";
-import type { Runs } from "./runs";
-import { TableWriter } from "./table-writer";
-import { DAMAGED, type Tables } from "./tables";
+import { assert } from "../assert.ts";
+import { WORK_TABLE_RECORD } from "../work.ts";
+import type { RunCursor } from "./run-cursor.ts";
+import type { Runs } from "./runs.ts";
+import { TableWriter } from "./table-writer.ts";
+import { DAMAGED, type Tables } from "./tables.ts";
 
 export class RunWriter extends TableWriter {
 	/** True while a table has records and is not closed. */

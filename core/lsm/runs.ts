@@ -8,8 +8,8 @@
  * A run's sectors become free when no stack holds the run. So a table that a snapshot refers to is never erased, and a
  * snapshot needs no copy of the keys. Free sectors are used round-robin, which spreads the wear.
  */
-import { assert } from "../assert";
-import { FLASH_WORN_TEXT } from "../ports";
+import { assert } from "../assert.ts";
+import { FLASH_WORN_TEXT } from "../ports.ts";
 
 /** The most runs of a stack. A read needs a block of RAM for each. */
 export const RUNS_MAX = 9;

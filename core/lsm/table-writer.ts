@@ -1,7 +1,7 @@
 /** Writes a table (tables.ts) to an erased sector, block by block, and reads it back. */
-import { appendCrc32c, copy, crc32c, fill, probe } from "../bytes";
-import { commonBytes, keyHeadBytes } from "./cursor";
-import { keyHash, LINE_BITS, LINE_BYTES, leaseHash, lineOf, PROBES } from "./filter";
+import { appendCrc32c, copy, crc32c, fill, probe } from "../bytes.ts";
+import { commonBytes, keyHeadBytes } from "./cursor.ts";
+import { keyHash, LINE_BITS, LINE_BYTES, leaseHash, lineOf, PROBES } from "./filter.ts";
 import {
 	BLANK,
 	BLOCK_BYTES,
@@ -11,7 +11,7 @@ import {
 	indexBytes,
 	LAST_BLOCK,
 	type Tables,
-} from "./tables";
+} from "./tables.ts";
 
 /** Bytes that are programmed together, and only once between two erases. The journal uses the same unit. */
 const PROGRAM_UNIT = 16;

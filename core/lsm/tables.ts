@@ -9,11 +9,11 @@
  * node or for another offset are rejected. The index and the filter only save reads: if either is corrupt, a lookup
  * reads the blocks instead. docs/internals/flash-format.md has the details.
  */
-import { assert } from "../assert";
-import { CRC32C_RESIDUE, crc32c, isFilled, probe, search } from "../bytes";
-import type { Flash } from "../ports";
-import { WORK_BLOCK, type Work } from "../work";
-import { LINE_BITS, LINE_BYTES, lineOf, PROBES } from "./filter";
+import { assert } from "../assert.ts";
+import { CRC32C_RESIDUE, crc32c, isFilled, probe, search } from "../bytes.ts";
+import type { Flash } from "../ports.ts";
+import { WORK_BLOCK, type Work } from "../work.ts";
+import { LINE_BITS, LINE_BYTES, lineOf, PROBES } from "./filter.ts";
 
 export const BLOCK_BYTES = 256;
 export const BLOCK_HEAD_BYTES = 2;

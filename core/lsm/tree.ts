@@ -8,19 +8,19 @@
  * erases more than one sector or writes more than a few. A caller that does neither gets the same results, because
  * `put` then runs the steps that it needs.
  */
-import { assert } from "../assert";
-import type { Limits } from "../limits";
-import type { Flash } from "../ports";
-import type { Work } from "../work";
-import { Compaction, FLUSHES_PER_MERGE } from "./compaction";
-import { type Cursor, RECORD_HEAD_BYTES_MAX, Row } from "./cursor";
-import { keyHash } from "./filter";
-import { Memtable } from "./memtable";
-import { Merge } from "./merge";
-import { ALL_TABLES } from "./run-cursor";
-import { RunWriter } from "./run-writer";
-import { LAST_LEVEL, PRESENT, RUNS_MAX, Runs, WORN_SECTORS_MAX } from "./runs";
-import { Tables, tableRoomBytes } from "./tables";
+import { assert } from "../assert.ts";
+import type { Limits } from "../limits.ts";
+import type { Flash } from "../ports.ts";
+import type { Work } from "../work.ts";
+import { Compaction, FLUSHES_PER_MERGE } from "./compaction.ts";
+import { type Cursor, RECORD_HEAD_BYTES_MAX, Row } from "./cursor.ts";
+import { keyHash } from "./filter.ts";
+import { Memtable } from "./memtable.ts";
+import { Merge } from "./merge.ts";
+import { ALL_TABLES } from "./run-cursor.ts";
+import { RunWriter } from "./run-writer.ts";
+import { LAST_LEVEL, PRESENT, RUNS_MAX, Runs, WORN_SECTORS_MAX } from "./runs.ts";
+import { Tables, tableRoomBytes } from "./tables.ts";
 
 /** Free sectors that are reserved for flushes. Only a full merge may use them. */
 const FLUSH_SECTORS = RUNS_MAX;

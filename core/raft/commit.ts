@@ -1,11 +1,11 @@
 /**
  * What the responses of peers prove: which entries are committed (Raft §5.3, §5.4.2), and that this node still leads.
  */
-import { quorumValue } from "./data/quorum";
-import { advanceChange, advanceDraft } from "./rules/change";
-import { notifyListeners } from "./rules/listeners";
-import { confirmReads } from "./rules/read-index";
-import type { RaftState } from "./state";
+import { quorumValue } from "./data/quorum.ts";
+import { advanceChange, advanceDraft } from "./rules/change.ts";
+import { notifyListeners } from "./rules/listeners.ts";
+import { confirmReads } from "./rules/read-index.ts";
+import type { RaftState } from "./state.ts";
 
 /**
  * Moves the commit index up to what a quorum of voters holds. The leader's own copy counts once it is durable

@@ -6,9 +6,9 @@
  *
  * So a leader's appends travel while its own flash is being written.
  */
-import { FOLLOWER } from "./data/role";
-import type { Raft } from "./raft";
-import { sendAppends } from "./rules/replicate";
+import { FOLLOWER } from "./data/role.ts";
+import type { Raft } from "./raft.ts";
+import { sendAppends } from "./rules/replicate.ts";
 
 /** What a platform does with effects. */
 export interface Driver {

@@ -10,11 +10,11 @@
  *
  * A leader may find such an entry too. It steps down unless it repairs the entry within an election timeout.
  */
-import { NOBODY } from "../configuration";
-import { EVENT_FAULTY } from "../events";
-import { LEADER, PRE_CANDIDATE, STEP_DOWN_FAULTY } from "./data/role";
-import { becomeFollower, stepDown } from "./roles";
-import type { RaftState } from "./state";
+import { NOBODY } from "../configuration.ts";
+import { EVENT_FAULTY } from "../events.ts";
+import { LEADER, PRE_CANDIDATE, STEP_DOWN_FAULTY } from "./data/role.ts";
+import { becomeFollower, stepDown } from "./roles.ts";
+import type { RaftState } from "./state.ts";
 
 /** Records the index of the first corrupt entry after the snapshot; Infinity if all entries are intact. */
 export function noteFaulty(node: RaftState, index: number): void {

@@ -11,16 +11,16 @@
  *
  *   order 1 begins ┊ order 2 ends ┊ a late copy of 1: CONFLICT; of 2: DONE, nothing changes
  */
-import { NOBODY } from "../configuration";
-import { EVENT_DRAIN } from "../events";
-import { CONFLICT, DONE, OUTCOME_UNKNOWN } from "../reasons";
-import { NO_CALL } from "./data/proposals";
-import { FOLLOWER, LEADER, STEP_DOWN_REMOVED } from "./data/role";
-import { becomeFollower, stepDown } from "./roles";
-import { chooseTarget, preferred } from "./rules/successors";
-import { restartElectionTimer } from "./rules/timers";
-import { answerTransfer, transferLeadership } from "./rules/transfer";
-import type { RaftState } from "./state";
+import { NOBODY } from "../configuration.ts";
+import { EVENT_DRAIN } from "../events.ts";
+import { CONFLICT, DONE, OUTCOME_UNKNOWN } from "../reasons.ts";
+import { NO_CALL } from "./data/proposals.ts";
+import { FOLLOWER, LEADER, STEP_DOWN_REMOVED } from "./data/role.ts";
+import { becomeFollower, stepDown } from "./roles.ts";
+import { chooseTarget, preferred } from "./rules/successors.ts";
+import { restartElectionTimer } from "./rules/timers.ts";
+import { answerTransfer, transferLeadership } from "./rules/transfer.ts";
+import type { RaftState } from "./state.ts";
 
 /** Order numbers are u16. There is an even count of them, so odd numbers still mean "begin" after they wrap around. */
 const ORDERS = 0x10000;

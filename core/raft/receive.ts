@@ -3,7 +3,7 @@
  * see only messages of the node's own term. The exceptions are the two pre-vote messages: a request names a term that
  * no node has entered yet, and a response may come from an older term.
  */
-import { COUNTER_STALE, COUNTER_STICKY } from "./data/counters";
+import { COUNTER_STALE, COUNTER_STICKY } from "./data/counters.ts";
 import {
 	APPEND_REQUEST,
 	APPEND_RESPONSE,
@@ -24,22 +24,22 @@ import {
 	TRANSFER_VOTE_SEQUENCE,
 	VOTE_REQUEST,
 	VOTE_RESPONSE,
-} from "./data/messages";
-import { onAppendRequest } from "./handlers/on-append";
-import { onAppendResponse } from "./handlers/on-append-response";
-import { onLevels } from "./handlers/on-levels";
-import { onQuietRequest, onQuietResponse } from "./handlers/on-quiescence";
-import { onReadIndexRequest, onReadIndexResponse } from "./handlers/on-read-index";
-import { onSnapshotRequest } from "./handlers/on-snapshot";
-import { onSnapshotResponse } from "./handlers/on-snapshot-response";
-import { onTimeoutNow } from "./handlers/on-timeout-now";
-import { onPreVoteRequest, onPreVoteResponse, onVoteRequest, onVoteResponse } from "./handlers/on-vote";
-import { enterTerm } from "./roles";
-import { ignore, isCredible } from "./rules/credibility";
-import { refuseAppend, respondToVote } from "./rules/send";
-import { hearsLeader } from "./rules/timers";
-import { isTransferVote } from "./rules/transfer";
-import type { RaftState } from "./state";
+} from "./data/messages.ts";
+import { onAppendRequest } from "./handlers/on-append.ts";
+import { onAppendResponse } from "./handlers/on-append-response.ts";
+import { onLevels } from "./handlers/on-levels.ts";
+import { onQuietRequest, onQuietResponse } from "./handlers/on-quiescence.ts";
+import { onReadIndexRequest, onReadIndexResponse } from "./handlers/on-read-index.ts";
+import { onSnapshotRequest } from "./handlers/on-snapshot.ts";
+import { onSnapshotResponse } from "./handlers/on-snapshot-response.ts";
+import { onTimeoutNow } from "./handlers/on-timeout-now.ts";
+import { onPreVoteRequest, onPreVoteResponse, onVoteRequest, onVoteResponse } from "./handlers/on-vote.ts";
+import { enterTerm } from "./roles.ts";
+import { ignore, isCredible } from "./rules/credibility.ts";
+import { refuseAppend, respondToVote } from "./rules/send.ts";
+import { hearsLeader } from "./rules/timers.ts";
+import { isTransferVote } from "./rules/transfer.ts";
+import type { RaftState } from "./state.ts";
 
 export function receive(node: RaftState, message: Message): void {
 	const { kind, sender } = message;

@@ -2,11 +2,11 @@
  * Restores a node from its journal. Call these functions in this order, before `Raft.start`. Leave out what was never
  * written.
  */
-import { assert } from "../assert";
-import type { Configuration } from "../configuration";
-import { LEADER } from "./data/role";
-import { replaceConfiguration, takeConfiguration } from "./rules/membership";
-import type { RaftState } from "./state";
+import { assert } from "../assert.ts";
+import type { Configuration } from "../configuration.ts";
+import { LEADER } from "./data/role.ts";
+import { replaceConfiguration, takeConfiguration } from "./rules/membership.ts";
+import type { RaftState } from "./state.ts";
 
 /** Restores the verified snapshot: all entries up to `index` are committed and applied. */
 export function recoverSnapshot(node: RaftState, index: number, term: number, size: number, hash: number): void {

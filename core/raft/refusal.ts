@@ -12,14 +12,14 @@
  * and to serve, but it still follows and votes.
  */
 
-import { NOBODY } from "../configuration";
-import { EVENT_DIFFERS, EVENT_REFUSAL } from "../events";
-import { STATE_DIFFERS } from "../reasons";
-import { isQuorum } from "./data/quorum";
-import { FOLLOWER, LEADER, STEP_DOWN_DIFFERS } from "./data/role";
-import { becomeFollower, stepDown } from "./roles";
-import { abandonFollowerReads } from "./rules/follower-reads";
-import type { RaftState } from "./state";
+import { NOBODY } from "../configuration.ts";
+import { EVENT_DIFFERS, EVENT_REFUSAL } from "../events.ts";
+import { STATE_DIFFERS } from "../reasons.ts";
+import { isQuorum } from "./data/quorum.ts";
+import { FOLLOWER, LEADER, STEP_DOWN_DIFFERS } from "./data/role.ts";
+import { becomeFollower, stepDown } from "./roles.ts";
+import { abandonFollowerReads } from "./rules/follower-reads.ts";
+import type { RaftState } from "./state.ts";
 
 /**
  * Records whether another node has the same limits and initial members, as its HELLO reports.

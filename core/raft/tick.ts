@@ -2,36 +2,36 @@
  * What a node does when a timer expires. The leader's heartbeat is its main loop: all its periodic duties start there.
  * Followers and candidates have the election timeout, and followers probe a silent leader before it ends.
  */
-import { NOBODY } from "../configuration";
-import { ENTRY_HEADER_BYTES } from "../entry";
-import { EVENT_LOG_FULL, EVENT_QUORUM_LOST, EVENT_USED_UP } from "../events";
-import { NOT_LEADER, OUTCOME_UNKNOWN } from "../reasons";
-import { COUNTER_RESENDS } from "./data/counters";
-import { ASKS_HEARTBEAT, INDEX_MAX, TERM_MAX } from "./data/messages";
-import { NO_PEER } from "./data/peer-slots";
-import { PROBE, REPLICATE, SNAPSHOT } from "./data/progress";
-import { NO_CALL } from "./data/proposals";
-import { quorumValue } from "./data/quorum";
-import { LEADER, STEP_DOWN_QUORUM } from "./data/role";
-import { judgeFaultyLeader } from "./faulty";
-import { considerHandOver, mayStand, resign } from "./hand-over";
-import { becomeFollower, startPreVote, stepDown } from "./roles";
-import { observeRounds } from "./rules/catch-up";
-import { advanceChange, advanceDraft, dropRemovedPeers } from "./rules/change";
-import { abandonFollowerReads, pingLeader } from "./rules/follower-reads";
-import { askLevels } from "./rules/levels";
-import { forgetListeners } from "./rules/listeners";
-import { paceWriters } from "./rules/pace";
-import { endPathRound, judgePath } from "./rules/paths";
-import { considerQuiescence } from "./rules/quiescence";
-import { openReadRound, watchReads } from "./rules/read-index";
-import { lastToSend, sendEmptyAppend, sendEntries } from "./rules/replicate";
-import { askLeader, sendAppend } from "./rules/send";
-import { askForOffset, awaitsHash, sendChunk } from "./rules/snapshot";
-import { mayCampaign } from "./rules/successors";
-import { extendsTimeout, PROBE_MS, restartElectionTimer, watchQuorum } from "./rules/timers";
-import { answerTransfer, transferLeadership, watchTransfer } from "./rules/transfer";
-import type { RaftState } from "./state";
+import { NOBODY } from "../configuration.ts";
+import { ENTRY_HEADER_BYTES } from "../entry.ts";
+import { EVENT_LOG_FULL, EVENT_QUORUM_LOST, EVENT_USED_UP } from "../events.ts";
+import { NOT_LEADER, OUTCOME_UNKNOWN } from "../reasons.ts";
+import { COUNTER_RESENDS } from "./data/counters.ts";
+import { ASKS_HEARTBEAT, INDEX_MAX, TERM_MAX } from "./data/messages.ts";
+import { NO_PEER } from "./data/peer-slots.ts";
+import { PROBE, REPLICATE, SNAPSHOT } from "./data/progress.ts";
+import { NO_CALL } from "./data/proposals.ts";
+import { quorumValue } from "./data/quorum.ts";
+import { LEADER, STEP_DOWN_QUORUM } from "./data/role.ts";
+import { judgeFaultyLeader } from "./faulty.ts";
+import { considerHandOver, mayStand, resign } from "./hand-over.ts";
+import { becomeFollower, startPreVote, stepDown } from "./roles.ts";
+import { observeRounds } from "./rules/catch-up.ts";
+import { advanceChange, advanceDraft, dropRemovedPeers } from "./rules/change.ts";
+import { abandonFollowerReads, pingLeader } from "./rules/follower-reads.ts";
+import { askLevels } from "./rules/levels.ts";
+import { forgetListeners } from "./rules/listeners.ts";
+import { paceWriters } from "./rules/pace.ts";
+import { endPathRound, judgePath } from "./rules/paths.ts";
+import { considerQuiescence } from "./rules/quiescence.ts";
+import { openReadRound, watchReads } from "./rules/read-index.ts";
+import { lastToSend, sendEmptyAppend, sendEntries } from "./rules/replicate.ts";
+import { askLeader, sendAppend } from "./rules/send.ts";
+import { askForOffset, awaitsHash, sendChunk } from "./rules/snapshot.ts";
+import { mayCampaign } from "./rules/successors.ts";
+import { extendsTimeout, PROBE_MS, restartElectionTimer, watchQuorum } from "./rules/timers.ts";
+import { answerTransfer, transferLeadership, watchTransfer } from "./rules/transfer.ts";
+import type { RaftState } from "./state.ts";
 
 /**
  * The leader's main loop, due at least four times within the shortest election timeout. It sends a heartbeat to each

@@ -10,10 +10,10 @@
  * On a board without a node, the program itself calls `network.receive` until that returns 0.
  */
 
-import type { Client } from "../client/client";
-import { CallPromises } from "../client/recipes/call-promises";
-import type { Clock } from "../ports";
-import type { SharedNetwork } from "./shared-network";
+import type { Client } from "../client/client.ts";
+import { CallPromises } from "../client/recipes/call-promises.ts";
+import type { Clock } from "../ports.ts";
+import type { SharedNetwork } from "./shared-network.ts";
 
 /** A promise may resume after a turn and start a call, so turns must be frequent. */
 const TURN_MS = 20;

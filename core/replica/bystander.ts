@@ -3,22 +3,22 @@
  * bystander answers status requests. If the node may have forgotten a vote or an acknowledged entry, the bystander also
  * tries to rejoin the cluster (boot/amnesia.ts).
  */
-import { slotsFor } from "../configuration";
-import { Medium } from "../journal/medium/medium";
-import { READY, STARTING } from "../journal/status";
-import { SUPERBLOCK_BYTES, Superblock } from "../journal/superblock";
-import { DATAGRAM_BYTES, type Limits } from "../limits";
-import type { Flash } from "../ports";
-import { Codec } from "../wire/codec";
-import { ACCEPTED, DROP_RECEIVER } from "../wire/drops";
-import { CLIENT_ID, Frame, RECEIVER_AT, SENDER_AT } from "../wire/frame";
-import { type Amnesia, findAmnesia } from "./boot/amnesia";
-import { waitingPorts } from "./boot/sealed-ports";
-import { Responder } from "./calls/responder";
-import type { NodePorts } from "./node-ports";
-import type { Recorder } from "./recorder";
-import { StatusAnswers } from "./status/status-answers";
-import { StatusRow } from "./status/status-row";
+import { slotsFor } from "../configuration.ts";
+import { Medium } from "../journal/medium/medium.ts";
+import { READY, STARTING } from "../journal/status.ts";
+import { SUPERBLOCK_BYTES, Superblock } from "../journal/superblock.ts";
+import { DATAGRAM_BYTES, type Limits } from "../limits.ts";
+import type { Flash } from "../ports.ts";
+import { Codec } from "../wire/codec.ts";
+import { ACCEPTED, DROP_RECEIVER } from "../wire/drops.ts";
+import { CLIENT_ID, Frame, RECEIVER_AT, SENDER_AT } from "../wire/frame.ts";
+import { type Amnesia, findAmnesia } from "./boot/amnesia.ts";
+import { waitingPorts } from "./boot/sealed-ports.ts";
+import { Responder } from "./calls/responder.ts";
+import type { NodePorts } from "./node-ports.ts";
+import type { Recorder } from "./recorder.ts";
+import { StatusAnswers } from "./status/status-answers.ts";
+import { StatusRow } from "./status/status-row.ts";
 
 const DATAGRAMS_PER_TURN = 16;
 

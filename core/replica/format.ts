@@ -5,22 +5,22 @@
  * (boot/amnesia.ts).
  */
 
-import { assert } from "../assert";
-import { crc32c } from "../bytes";
-import { Configuration, NOBODY, ROLE_LEARNER, ROLE_WITNESS_LEARNER } from "../configuration";
-import { formatting } from "../journal/boot/format";
-import type { Identity } from "../journal/identity";
-import { planLayout, sectorRoomBytes } from "../journal/medium/layout";
-import type { Secrets } from "../journal/secret";
-import { checkLimits, type Limits } from "../limits";
-import type { Flash } from "../ports";
-import { FIRST_LEVEL } from "../raft/data/levels";
-import { STORAGE_RESERVE_BYTES } from "../raft/data/proposals";
-import { atOnce, between, type Slices } from "../slices";
-import { Store } from "../store/store";
-import { ConfigurationCodec } from "../wire/configuration";
-import { CONFIGURATION_BYTES_MAX, HEADER_BYTES_MAX } from "./snapshot/head";
-import { SnapshotWriter } from "./snapshot/writer";
+import { assert } from "../assert.ts";
+import { crc32c } from "../bytes.ts";
+import { Configuration, NOBODY, ROLE_LEARNER, ROLE_WITNESS_LEARNER } from "../configuration.ts";
+import { formatting } from "../journal/boot/format.ts";
+import type { Identity } from "../journal/identity.ts";
+import { planLayout, sectorRoomBytes } from "../journal/medium/layout.ts";
+import type { Secrets } from "../journal/secret.ts";
+import { checkLimits, type Limits } from "../limits.ts";
+import type { Flash } from "../ports.ts";
+import { FIRST_LEVEL } from "../raft/data/levels.ts";
+import { STORAGE_RESERVE_BYTES } from "../raft/data/proposals.ts";
+import { atOnce, between, type Slices } from "../slices.ts";
+import { Store } from "../store/store.ts";
+import { ConfigurationCodec } from "../wire/configuration.ts";
+import { CONFIGURATION_BYTES_MAX, HEADER_BYTES_MAX } from "./snapshot/head.ts";
+import { SnapshotWriter } from "./snapshot/writer.ts";
 
 /** Log sectors that may stay in use after a snapshot: the sector of its last entry, the next sector, and the head. */
 const SECTORS_IN_USE = 3;

@@ -1,5 +1,5 @@
 /** The ports of one node together. */
-import type { Cipher, Clock, Entropy, Firmware, Flash, Gauges, Network, Trace } from "../ports";
+import type { Cipher, Clock, Entropy, Firmware, Flash, Gauges, Network, Trace } from "../ports.ts";
 
 /** How the program beside a node has failed. */
 export interface ProgramState {

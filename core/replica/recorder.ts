@@ -19,9 +19,9 @@ import {
 	EVENT_TRANSFER_BEGIN,
 	EVENT_TRUNCATED,
 	EVENT_VOTE,
-} from "../events";
-import type { Limits } from "../limits";
-import type { Clock, Trace } from "../ports";
+} from "../events.ts";
+import type { Limits } from "../limits.ts";
+import type { Clock, Trace } from "../ports.ts";
 import {
 	EVENT_ROWS,
 	LATENCY_BUCKETS_MS,
@@ -36,7 +36,7 @@ import {
 	RINGS,
 	ROW_COLUMNS,
 	WRITE_ROWS,
-} from "../wire/records";
+} from "../wire/records.ts";
 
 const EVENTS = RINGS;
 const WRITES = EVENTS + EVENT_ROWS * ROW_COLUMNS;

@@ -6,28 +6,28 @@
  * Nothing from the old cluster can be mistaken for something new. The new cluster has another id, so it ignores old
  * members and old datagrams. All sessions are gone. Revisions and indexes jump far ahead of the old ones.
  */
-import { assert } from "../assert";
-import { Configuration, NOBODY, ROLE_VOTER } from "../configuration";
-import { commandLength, ENTRY_CONFIGURATION, ENTRY_HEADER_BYTES, entryType } from "../entry";
-import { Formatter } from "../journal/boot/format";
-import { openingJournal } from "../journal/boot/open";
-import { salvageJournal } from "../journal/boot/salvage";
-import type { Identity } from "../journal/identity";
-import type { Journal } from "../journal/journal";
-import type { EntryVisitor } from "../journal/log-reader";
-import { READY, RECORD_DAMAGED } from "../journal/status";
-import { DATAGRAM_BYTES, type Limits } from "../limits";
-import type { Flash } from "../ports";
-import { BUILD } from "../raft/data/levels";
-import { atOnce, between, type Slices } from "../slices";
-import type { StateMachine } from "../state-machine";
-import { Store } from "../store/store";
-import { ConfigurationCodec } from "../wire/configuration";
-import { firstFingerprint } from "./format";
-import { CONFIGURATION_BYTES_MAX } from "./snapshot/head";
-import { judgeJournal } from "./snapshot/level-check";
-import { loadingSnapshot } from "./snapshot/load";
-import { SnapshotWriter } from "./snapshot/writer";
+import { assert } from "../assert.ts";
+import { Configuration, NOBODY, ROLE_VOTER } from "../configuration.ts";
+import { commandLength, ENTRY_CONFIGURATION, ENTRY_HEADER_BYTES, entryType } from "../entry.ts";
+import { Formatter } from "../journal/boot/format.ts";
+import { openingJournal } from "../journal/boot/open.ts";
+import { salvageJournal } from "../journal/boot/salvage.ts";
+import type { Identity } from "../journal/identity.ts";
+import type { Journal } from "../journal/journal.ts";
+import type { EntryVisitor } from "../journal/log-reader.ts";
+import { READY, RECORD_DAMAGED } from "../journal/status.ts";
+import { DATAGRAM_BYTES, type Limits } from "../limits.ts";
+import type { Flash } from "../ports.ts";
+import { BUILD } from "../raft/data/levels.ts";
+import { atOnce, between, type Slices } from "../slices.ts";
+import type { StateMachine } from "../state-machine.ts";
+import { Store } from "../store/store.ts";
+import { ConfigurationCodec } from "../wire/configuration.ts";
+import { firstFingerprint } from "./format.ts";
+import { CONFIGURATION_BYTES_MAX } from "./snapshot/head.ts";
+import { judgeJournal } from "./snapshot/level-check.ts";
+import { loadingSnapshot } from "./snapshot/load.ts";
+import { SnapshotWriter } from "./snapshot/writer.ts";
 
 /**
  * How far revisions and indexes jump, because clients may have seen revisions of writes that the survivor missed. A

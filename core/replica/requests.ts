@@ -3,13 +3,13 @@
  * machine's result, with a refusal, or with "outcome unknown". A retried request joins its call that is under way.
  */
 
-import { isChangeable } from "../command";
-import { type Configuration, NOBODY } from "../configuration";
-import { ENTRY_COMMAND } from "../entry";
-import type { Firmware } from "../ports";
-import { NO_CALL } from "../raft/data/proposals";
-import { LEADER } from "../raft/data/role";
-import type { Raft } from "../raft/raft";
+import { isChangeable } from "../command.ts";
+import { type Configuration, NOBODY } from "../configuration.ts";
+import { ENTRY_COMMAND } from "../entry.ts";
+import type { Firmware } from "../ports.ts";
+import { NO_CALL } from "../raft/data/proposals.ts";
+import { LEADER } from "../raft/data/role.ts";
+import type { Raft } from "../raft/raft.ts";
 import {
 	BAD_REQUEST,
 	BUSY,
@@ -20,10 +20,10 @@ import {
 	NOT_A_VOTER,
 	NOT_LEADER,
 	REQUEST_TOO_LARGE,
-} from "../reasons";
-import type { Reply } from "../reply";
-import type { StateMachine } from "../state-machine";
-import { Store } from "../store/store";
+} from "../reasons.ts";
+import type { Reply } from "../reply.ts";
+import type { StateMachine } from "../state-machine.ts";
+import { Store } from "../store/store.ts";
 import {
 	isNodeLocal,
 	KEYS_REMOVE,
@@ -52,27 +52,27 @@ import {
 	RESPONSE_VERSION,
 	requestId,
 	requestKind,
-} from "../wire/client-messages";
-import { METRIC_PROPOSALS_FAILED } from "../wire/records";
-import type { Work } from "../work";
-import { answerFirmwareOrder } from "./admin/firmware-orders";
-import type { KeyOrders } from "./admin/key-orders";
-import { type AddressBook, Members } from "./admin/members";
-import { Answers, type LeaseEnds } from "./calls/answers";
-import { type Calls, ORIGIN_CLIENT, ORIGIN_LEADER, ORIGIN_SILENT } from "./calls/calls";
-import { CommandFilter } from "./calls/command-filter";
-import { OwnQueries } from "./calls/own-queries";
-import { answerRelay, type Relay } from "./calls/problem-relay";
-import type { Queries } from "./calls/queries";
-import { PAGE_BYTES, type Responder } from "./calls/responder";
-import { answerTime } from "./calls/time-relay";
-import { deny, isAnsweredBySession } from "./kv/denial";
-import { screenHolders } from "./kv/holders";
-import { Reads } from "./kv/reads";
-import { Registrations } from "./kv/registrations";
-import { screenRoom } from "./kv/room";
-import type { Application, NodePorts } from "./node-ports";
-import type { Recorder } from "./recorder";
+} from "../wire/client-messages.ts";
+import { METRIC_PROPOSALS_FAILED } from "../wire/records.ts";
+import type { Work } from "../work.ts";
+import { answerFirmwareOrder } from "./admin/firmware-orders.ts";
+import type { KeyOrders } from "./admin/key-orders.ts";
+import { type AddressBook, Members } from "./admin/members.ts";
+import { Answers, type LeaseEnds } from "./calls/answers.ts";
+import { type Calls, ORIGIN_CLIENT, ORIGIN_LEADER, ORIGIN_SILENT } from "./calls/calls.ts";
+import { CommandFilter } from "./calls/command-filter.ts";
+import { OwnQueries } from "./calls/own-queries.ts";
+import { answerRelay, type Relay } from "./calls/problem-relay.ts";
+import type { Queries } from "./calls/queries.ts";
+import { PAGE_BYTES, type Responder } from "./calls/responder.ts";
+import { answerTime } from "./calls/time-relay.ts";
+import { deny, isAnsweredBySession } from "./kv/denial.ts";
+import { screenHolders } from "./kv/holders.ts";
+import { Reads } from "./kv/reads.ts";
+import { Registrations } from "./kv/registrations.ts";
+import { screenRoom } from "./kv/room.ts";
+import type { Application, NodePorts } from "./node-ports.ts";
+import type { Recorder } from "./recorder.ts";
 
 /** The parts of a member that serve calls. */
 interface RequestParts {

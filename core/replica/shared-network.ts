@@ -8,12 +8,12 @@
  *
  * This class has no `Network.hear`, so the driver below it filters nothing: its filter would drop the client's frames.
  */
-import { copy } from "../bytes";
-import type { Client } from "../client/client";
-import { NO_ENDPOINT } from "../client/endpoints";
-import type { Configuration } from "../configuration";
-import type { Network } from "../ports";
-import { CLIENT_ID, HELLO_FLAG, RECEIVER_AT, SENDER_AT } from "../wire/frame";
+import { copy } from "../bytes.ts";
+import type { Client } from "../client/client.ts";
+import { NO_ENDPOINT } from "../client/endpoints.ts";
+import type { Configuration } from "../configuration.ts";
+import type { Network } from "../ports.ts";
+import { CLIENT_ID, HELLO_FLAG, RECEIVER_AT, SENDER_AT } from "../wire/frame.ts";
 
 /** The client's address of the node in the same program: 127.0.0.1. */
 export const OWN_NODE = 0x7f000001;

@@ -16,9 +16,9 @@
  * cipher needs a nonce of 13 bytes, so the 12 bytes above are preceded by the last byte of the head. In a client's
  * frame, that is the low byte of the node's incarnation.
  */
-import { type Cipher, KEY_BYTES, SEAL_TAG_BYTES } from "../ports";
-import { BODY_OFFSET } from "../wire/frame";
-import { PLAIN } from "./handshake";
+import { type Cipher, KEY_BYTES, SEAL_TAG_BYTES } from "../ports.ts";
+import { BODY_OFFSET } from "../wire/frame.ts";
+import { PLAIN } from "./handshake.ts";
 
 export const CLIENT_NONCE_BYTES = 12;
 export const TICKET_BYTES = 8;

@@ -1,8 +1,8 @@
 /** The network of a client that has a key: it seals what the client sends, and passes on only sealed answers. */
-import { DATAGRAM_BYTES } from "../limits";
-import type { Network } from "../ports";
-import { SENDER_AT } from "../wire/frame";
-import { type ClientSeal, WANTS_AGAIN } from "./client-seal";
+import { DATAGRAM_BYTES } from "../limits.ts";
+import type { Network } from "../ports.ts";
+import { SENDER_AT } from "../wire/frame.ts";
+import { type ClientSeal, WANTS_AGAIN } from "./client-seal.ts";
 
 /** Returned by `receive` for a datagram that is not for the client. */
 const NOT_FOR_CLIENT = -1;

@@ -1,9 +1,9 @@
 /** Seals the datagrams of a client that has a key, and opens those of nodes. It keeps a ticket of each node. */
-import { copy } from "../bytes";
-import { Columns } from "../columns";
-import { DATAGRAM_BYTES } from "../limits";
-import type { Cipher, Entropy } from "../ports";
-import { BODY_OFFSET, RECEIVER_AT, SENDER_AT } from "../wire/frame";
+import { copy } from "../bytes.ts";
+import { Columns } from "../columns.ts";
+import { DATAGRAM_BYTES } from "../limits.ts";
+import type { Cipher, Entropy } from "../ports.ts";
+import { BODY_OFFSET, RECEIVER_AT, SENDER_AT } from "../wire/frame.ts";
 import {
 	BOOT_AT,
 	CLIENT_NONCE_BYTES,
@@ -21,8 +21,8 @@ import {
 	TO_CLIENT,
 	TO_NODE,
 	writeUint32,
-} from "./client-frames";
-import { SEALED } from "./handshake";
+} from "./client-frames.ts";
+import { SEALED } from "./handshake.ts";
 
 /** The key of a client, as `clientKey` and `keyOfUser` derive it. */
 export interface ClientKey {

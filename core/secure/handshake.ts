@@ -20,10 +20,10 @@
  * A nonce holds the number of the boot and a counter beside random bits. So it never repeats, even on a board whose
  * random numbers do.
  */
-import { copy } from "../bytes";
-import { type Entropy, KEY_BYTES, type Network, SEAL_TAG_BYTES } from "../ports";
-import { BODY_OFFSET, SENDER_AT, writeHeader } from "../wire/frame";
-import { CURRENT, type Keys } from "./keys";
+import { copy } from "../bytes.ts";
+import { type Entropy, KEY_BYTES, type Network, SEAL_TAG_BYTES } from "../ports.ts";
+import { BODY_OFFSET, SENDER_AT, writeHeader } from "../wire/frame.ts";
+import { CURRENT, type Keys } from "./keys.ts";
 import {
 	HANDSHAKE_NONCE_BYTES,
 	HAS_NONCE,
@@ -42,7 +42,7 @@ import {
 	OWN_NONCE,
 	ROW,
 	type Sessions,
-} from "./sessions";
+} from "./sessions.ts";
 
 /**
  * The first byte of a frame: plain, authenticated with a group key, or encrypted. core/wire/frame.ts defines its

@@ -2,8 +2,8 @@
  * Integrity without secrecy for frames between members: HMAC-SHA-256, cut to 64 bits (COSE algorithm 4, RFC 9053 §3.1).
  * The text stays readable. Frames of clients are always encrypted, because they carry new keys.
  */
-import { copy } from "../bytes";
-import { type Cipher, type CipherOutcome, KEY_BYTES, SEAL_TAG_BYTES } from "../ports";
+import { copy } from "../bytes.ts";
+import { type Cipher, type CipherOutcome, KEY_BYTES, SEAL_TAG_BYTES } from "../ports.ts";
 
 /** What protects the frames of a session. */
 export type Seal = Pick<Cipher, "seal" | "open">;

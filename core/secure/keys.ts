@@ -11,10 +11,10 @@
  * hold derived keys for years. Any other label, salt or length needs a new DERIVATION (core/journal/secret.ts).
  */
 
-import { assert } from "../assert";
-import { compare, copy } from "../bytes";
-import { Columns } from "../columns";
-import { type Cipher, HASH_BYTES, KEY_BYTES, SEAL_TAG_BYTES } from "../ports";
+import { assert } from "../assert.ts";
+import { compare, copy } from "../bytes.ts";
+import { Columns } from "../columns.ts";
+import { type Cipher, HASH_BYTES, KEY_BYTES, SEAL_TAG_BYTES } from "../ports.ts";
 
 const SECRET_BYTES = 32;
 /** Keys that are live at the same time. */

@@ -5,7 +5,7 @@
  *
  * Each purpose has a key of its own. The cluster's id is no part of it, so a note outlasts a recovery or a restore.
  */
-import { type Cipher, KEY_BYTES, NONCE_BYTES, SEAL_TAG_BYTES } from "../ports";
+import { type Cipher, KEY_BYTES, NONCE_BYTES, SEAL_TAG_BYTES } from "../ports.ts";
 
 const NONCE_AT = 1;
 const TEXT_AT = NONCE_AT + NONCE_BYTES;

@@ -10,9 +10,9 @@
  *
  * The nonce begins at byte 3. It holds both nodes and the sequence number, so no two frames of a key share it.
  */
-import { copy, fill } from "../bytes";
-import { Columns } from "../columns";
-import { KEY_BYTES } from "../ports";
+import { copy, fill } from "../bytes.ts";
+import { Columns } from "../columns.ts";
+import { KEY_BYTES } from "../ports.ts";
 
 /** Bytes of a head. The next three constants are offsets in it. */
 export const HEAD_BYTES = 16;

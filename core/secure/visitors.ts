@@ -5,11 +5,11 @@
  * late it is replayed, and the node does not have to remember every client.
  */
 
-import { copy } from "../bytes";
-import { Columns } from "../columns";
-import type { Entropy, Network } from "../ports";
-import { DROP_KEY, DROP_REPLAY, DROP_SHORT, DROP_TAG } from "../wire/drops";
-import { BODY_OFFSET, CLIENT_ID, RECEIVER_AT, SENDER_AT, writeHeader } from "../wire/frame";
+import { copy } from "../bytes.ts";
+import { Columns } from "../columns.ts";
+import type { Entropy, Network } from "../ports.ts";
+import { DROP_KEY, DROP_REPLAY, DROP_SHORT, DROP_TAG } from "../wire/drops.ts";
+import { BODY_OFFSET, CLIENT_ID, RECEIVER_AT, SENDER_AT, writeHeader } from "../wire/frame.ts";
 import {
 	CLIENT_NONCE_BYTES,
 	ECHO_AT,
@@ -27,9 +27,9 @@ import {
 	TO_CLIENT,
 	TO_NODE,
 	writeUint32,
-} from "./client-frames";
-import { SEALED, type Self } from "./handshake";
-import type { Keys } from "./keys";
+} from "./client-frames.ts";
+import { SEALED, type Self } from "./handshake.ts";
+import type { Keys } from "./keys.ts";
 
 /** The bounds of the number of rows. The last byte of a ticket selects its row, so there are at most 256. */
 const ROWS_MIN = 8;

@@ -3,15 +3,15 @@
  * or an acknowledged entry. This network opens no sessions. The node only receives the HELLOs of members, queries those
  * members as a client does, and answers requests for its status.
  */
-import { DATAGRAM_BYTES } from "../limits";
-import type { Entropy, Network } from "../ports";
-import { CLIENT_ID, HELLO_FLAG, RECEIVER_AT, SENDER_AT } from "../wire/frame";
-import { receiveAsClient } from "./client-network";
-import { ClientSeal } from "./client-seal";
-import { AUTHENTICATED, PLAIN, type Self } from "./handshake";
-import { CURRENT, type Keys, NO_KEY } from "./keys";
-import { isHello, NOT_FOR_NODE } from "./network";
-import { Visitors } from "./visitors";
+import { DATAGRAM_BYTES } from "../limits.ts";
+import type { Entropy, Network } from "../ports.ts";
+import { CLIENT_ID, HELLO_FLAG, RECEIVER_AT, SENDER_AT } from "../wire/frame.ts";
+import { receiveAsClient } from "./client-network.ts";
+import { ClientSeal } from "./client-seal.ts";
+import { AUTHENTICATED, PLAIN, type Self } from "./handshake.ts";
+import { CURRENT, type Keys, NO_KEY } from "./keys.ts";
+import { isHello, NOT_FOR_NODE } from "./network.ts";
+import { Visitors } from "./visitors.ts";
 
 /** Boot epochs from this value on are random ones, of nodes that have lost their real epoch. */
 const UNKNOWN_BOOTS = 0x80000000;

@@ -4,21 +4,21 @@
  * and the arena is compacted when they reach its end.
  */
 
-import { assert } from "../assert";
-import { stringHeaderBytes } from "../byte-string";
-import { copy, exchange, gather, hash, search } from "../bytes";
-import { KEY_LENGTH, KEY_OFFSET } from "../command";
-import type { Limits } from "../limits";
-import { DONE } from "../reasons";
-import type { Reply } from "../reply";
-import { WORK_ITEM, WORK_LOOK, Work } from "../work";
-import { pairBytes } from "./capacity";
-import type { Engine } from "./engine";
-import { vacate } from "./headroom";
-import { EVENT_CREATE, EVENT_INTEGERS, EVENT_LEASE, EVENT_MOD, EVENT_VERSION, Found, History } from "./history";
-import { Keys, keyBytes, NO_VALUE, NONE, VERSION_MAX } from "./keys";
-import { NO_LEASE } from "./leases";
-import type { Bookmark, Range } from "./range";
+import { assert } from "../assert.ts";
+import { stringHeaderBytes } from "../byte-string.ts";
+import { copy, exchange, gather, hash, search } from "../bytes.ts";
+import { KEY_LENGTH, KEY_OFFSET } from "../command.ts";
+import type { Limits } from "../limits.ts";
+import { DONE } from "../reasons.ts";
+import type { Reply } from "../reply.ts";
+import { WORK_ITEM, WORK_LOOK, Work } from "../work.ts";
+import { pairBytes } from "./capacity.ts";
+import type { Engine } from "./engine.ts";
+import { vacate } from "./headroom.ts";
+import { EVENT_CREATE, EVENT_INTEGERS, EVENT_LEASE, EVENT_MOD, EVENT_VERSION, Found, History } from "./history.ts";
+import { Keys, keyBytes, NO_VALUE, NONE, VERSION_MAX } from "./keys.ts";
+import { NO_LEASE } from "./leases.ts";
+import type { Bookmark, Range } from "./range.ts";
 
 export class Arena implements Engine {
 	readonly keys: Keys;

@@ -1,6 +1,6 @@
 /** How much memory the parts of the store take, computed from the limits. */
-import { stringHeaderBytes } from "../byte-string";
-import type { Limits } from "../limits";
+import { stringHeaderBytes } from "../byte-string.ts";
+import type { Limits } from "../limits.ts";
 
 /** The most bytes of an item's numbers (view.ts): three integers of 48 bits and one of 32 bits in CBOR. */
 const NUMBERS_BYTES_MAX = 9 + 9 + 5 + 9;

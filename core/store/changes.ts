@@ -10,9 +10,9 @@
  * turn's work budget runs out.
  */
 
-import { assert } from "../assert";
-import { stringHeaderBytes } from "../byte-string";
-import { copy, writeIntegers } from "../bytes";
+import { assert } from "../assert.ts";
+import { stringHeaderBytes } from "../byte-string.ts";
+import { copy, writeIntegers } from "../bytes.ts";
 import {
 	EVENT_DELETION,
 	EVENT_PUT,
@@ -22,12 +22,12 @@ import {
 	WITHOUT_DELETIONS,
 	WITHOUT_PUTS,
 	WITHOUT_VALUES,
-} from "../watch-flags";
-import { WORK_ITEM, WORK_LOOK } from "../work";
-import { EVENT_INTEGERS, EVENT_VERSION, type History } from "./history";
-import { type Keys, NO_VALUE, NONE } from "./keys";
-import type { Range } from "./range";
-import type { View } from "./view";
+} from "../watch-flags.ts";
+import { WORK_ITEM, WORK_LOOK } from "../work.ts";
+import { EVENT_INTEGERS, EVENT_VERSION, type History } from "./history.ts";
+import { type Keys, NO_VALUE, NONE } from "./keys.ts";
+import type { Range } from "./range.ts";
+import type { View } from "./view.ts";
 
 export class Changes {
 	/** Result of `write`: the number of events in the page. */

@@ -1,16 +1,16 @@
 /** What a store holds. `store.ts` changes it by commands, and snapshots write and read it. */
-import { hash } from "../bytes";
-import { levelOf, OPENINGS_LEVEL } from "../level";
-import type { Limits } from "../limits";
-import { DONE, LEASE_NOT_FOUND, NO_SPACE } from "../reasons";
-import { WORK_LOOK, type Work } from "../work";
-import type { Engine } from "./engine";
-import type { History } from "./history";
-import type { Keys } from "./keys";
-import { Leases, NO_LEASE } from "./leases";
-import { everyKey, Range } from "./range";
-import { Sessions } from "./sessions";
-import { View } from "./view";
+import { hash } from "../bytes.ts";
+import { levelOf, OPENINGS_LEVEL } from "../level.ts";
+import type { Limits } from "../limits.ts";
+import { DONE, LEASE_NOT_FOUND, NO_SPACE } from "../reasons.ts";
+import { WORK_LOOK, type Work } from "../work.ts";
+import type { Engine } from "./engine.ts";
+import type { History } from "./history.ts";
+import type { Keys } from "./keys.ts";
+import { Leases, NO_LEASE } from "./leases.ts";
+import { everyKey, Range } from "./range.ts";
+import { Sessions } from "./sessions.ts";
+import { View } from "./view.ts";
 
 export class Contents {
 	/** Index of the last entry that was applied. */

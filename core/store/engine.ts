@@ -6,11 +6,11 @@
  * A pair is a key followed by its value, both as CBOR byte strings. A parameter `lease` is a lease slot (leases.ts) or
  * NO_LEASE, and a parameter `slot` is a key slot (keys.ts).
  */
-import type { Reply } from "../reply";
-import type { Found, History } from "./history";
-import type { Keys } from "./keys";
-import type { Leases } from "./leases";
-import type { Bookmark, Range } from "./range";
+import type { Reply } from "../reply.ts";
+import type { Found, History } from "./history.ts";
+import type { Keys } from "./keys.ts";
+import type { Leases } from "./leases.ts";
+import type { Bookmark, Range } from "./range.ts";
 
 export interface Engine {
 	readonly keys: Keys;

@@ -19,18 +19,18 @@ import {
 	TRANSACTION,
 	VALUE_LENGTH,
 	VALUE_OFFSET,
-} from "../command";
-import type { Limits } from "../limits";
-import { DONE } from "../reasons";
-import { WORK_LOOK } from "../work";
-import { pairBytes } from "./capacity";
-import type { Contents } from "./contents";
-import { NONE } from "./keys";
-import { NO_LEASE } from "./leases";
-import type { LongCommand } from "./long-command";
-import type { Range } from "./range";
-import { HELD } from "./snapshot-writer";
-import type { Transaction } from "./transaction";
+} from "../command.ts";
+import type { Limits } from "../limits.ts";
+import { DONE } from "../reasons.ts";
+import { WORK_LOOK } from "../work.ts";
+import { pairBytes } from "./capacity.ts";
+import type { Contents } from "./contents.ts";
+import { NONE } from "./keys.ts";
+import { NO_LEASE } from "./leases.ts";
+import type { LongCommand } from "./long-command.ts";
+import type { Range } from "./range.ts";
+import { HELD } from "./snapshot-writer.ts";
+import type { Transaction } from "./transaction.ts";
 
 /** A store whose reader has read the command at hand. */
 interface Measured extends Contents {

@@ -6,9 +6,9 @@
  * Each node counts by itself, and no result of a command depends on it. The leader keeps other writes out of this room
  * before they enter the log (core/replica/kv/room.ts).
  */
-import { stringHeaderBytes } from "../byte-string";
-import { spareBytes, spareKeys } from "./capacity";
-import { type Keys, keyBytes } from "./keys";
+import { stringHeaderBytes } from "../byte-string.ts";
+import { spareBytes, spareKeys } from "./capacity.ts";
+import { type Keys, keyBytes } from "./keys.ts";
 
 /** A waiter's key ends with a slash, a letter, and the id of its lease in so many hexadecimal digits. */
 const ID_DIGITS = 12;

@@ -13,13 +13,13 @@
  * all replicas have the same history.
  */
 
-import { assert } from "../assert";
-import { stringHeaderBytes } from "../byte-string";
-import { copy } from "../bytes";
-import { Columns } from "../columns";
-import type { Limits } from "../limits";
-import { arenaBytes, pairBytes } from "./capacity";
-import { type Keys, keyBytes, NONE, valueBytes } from "./keys";
+import { assert } from "../assert.ts";
+import { stringHeaderBytes } from "../byte-string.ts";
+import { copy } from "../bytes.ts";
+import { Columns } from "../columns.ts";
+import type { Limits } from "../limits.ts";
+import { arenaBytes, pairBytes } from "./capacity.ts";
+import { type Keys, keyBytes, NONE, valueBytes } from "./keys.ts";
 
 /** Columns of an event's numbers, as in a snapshot. All but the revision are 0 if the key did not exist before. */
 export const EVENT_CREATE = 1;

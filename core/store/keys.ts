@@ -10,13 +10,13 @@
  * replica that has loaded a snapshot.
  */
 
-import { assert } from "../assert";
-import { stringHeaderBytes } from "../byte-string";
-import { search } from "../bytes";
-import { Columns } from "../columns";
-import type { Limits } from "../limits";
-import type { Work } from "../work";
-import { arenaBytes, capacityBytes, historyRingBytes, pairBytes, reserveBytes, slotCount } from "./capacity";
+import { assert } from "../assert.ts";
+import { stringHeaderBytes } from "../byte-string.ts";
+import { search } from "../bytes.ts";
+import { Columns } from "../columns.ts";
+import type { Limits } from "../limits.ts";
+import type { Work } from "../work.ts";
+import { arenaBytes, capacityBytes, historyRingBytes, pairBytes, reserveBytes, slotCount } from "./capacity.ts";
 
 /** No slot. */
 export const NONE = 0xffff;

@@ -3,10 +3,10 @@
  * when a lease begins and ends. Only the leader counts a lease's seconds (core/replica/kv/lease-clock.ts), because
  * replicas have no common clock.
  */
-import { hash } from "../bytes";
-import { Columns } from "../columns";
-import type { Limits } from "../limits";
-import type { Keys } from "./keys";
+import { hash } from "../bytes.ts";
+import { Columns } from "../columns.ts";
+import type { Limits } from "../limits.ts";
+import type { Keys } from "./keys.ts";
 
 /** The lease slot that stands for no lease. */
 export const NO_LEASE = 0;

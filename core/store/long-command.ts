@@ -11,7 +11,7 @@
  * Between two turns only counters and one key are kept. In each turn the caller decodes the command again, and it must
  * change nothing else in the store until the command is complete.
  */
-import { stringHeaderBytes } from "../byte-string";
+import { stringHeaderBytes } from "../byte-string.ts";
 import {
 	ENDING_LEASE,
 	ENDS_LEASE,
@@ -23,16 +23,16 @@ import {
 	TRANSACTION,
 	VALUE_LENGTH,
 	VALUE_OFFSET,
-} from "../command";
-import type { Limits } from "../limits";
-import { TRANSACTION_PUT } from "../program";
-import { DONE, LEASE_NOT_FOUND, NO_SPACE, TOO_MANY_OPERATIONS } from "../reasons";
-import type { Reply } from "../reply";
-import { WORK_ITEM, WORK_LOOK } from "../work";
-import type { Contents } from "./contents";
-import { NO_LEASE } from "./leases";
-import { Bookmark } from "./range";
-import { KEY, KIND, LEASE_ID, type Transaction } from "./transaction";
+} from "../command.ts";
+import type { Limits } from "../limits.ts";
+import { TRANSACTION_PUT } from "../program.ts";
+import { DONE, LEASE_NOT_FOUND, NO_SPACE, TOO_MANY_OPERATIONS } from "../reasons.ts";
+import type { Reply } from "../reply.ts";
+import { WORK_ITEM, WORK_LOOK } from "../work.ts";
+import type { Contents } from "./contents.ts";
+import { NO_LEASE } from "./leases.ts";
+import { Bookmark } from "./range.ts";
+import { KEY, KIND, LEASE_ID, type Transaction } from "./transaction.ts";
 
 const COUNTING = 0;
 const COMPARING = 1;

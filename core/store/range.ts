@@ -3,9 +3,9 @@
  * means only the first key, and an end of one zero byte means all keys from the first key on. Any other end is an
  * exclusive upper bound.
  */
-import { compare, copy } from "../bytes";
-import { isUserKey, mayReachUsers } from "../user-keys";
-import { type Keys, NONE } from "./keys";
+import { compare, copy } from "../bytes.ts";
+import { isUserKey, mayReachUsers } from "../user-keys.ts";
+import { type Keys, NONE } from "./keys.ts";
 
 /** In `endLength`: the range ends after the last key. */
 const OPEN = -1;

@@ -1,7 +1,7 @@
 /** One session of a client, and its row in a snapshot. */
-import { assert } from "../assert";
-import { OWNER_UNIT } from "../opening";
-import { Reply } from "../reply";
+import { assert } from "../assert.ts";
+import { OWNER_UNIT } from "../opening.ts";
+import { Reply } from "../reply.ts";
 
 /** From this sequence number on, a session belongs to a client that keeps working, not to one that writes once. */
 export const ESTABLISHED = 2;

@@ -21,14 +21,14 @@
  * that is counted in entries never expires while the log is idle, so the leader decides by its clock, before it appends
  * the opening, whether that session may be evicted (core/replica/kv/registrations.ts).
  */
-import { assert } from "../assert";
-import { hash } from "../bytes";
-import { OPERATIONS_LEVEL } from "../level";
-import type { Limits } from "../limits";
-import { BAD_REQUEST, SEQUENCE_STALE } from "../reasons";
-import type { Reply } from "../reply";
-import { ESTABLISHED, FREE, ROW_BYTES, readRow, Session, writeRow } from "./session";
-import { Windows } from "./windows";
+import { assert } from "../assert.ts";
+import { hash } from "../bytes.ts";
+import { OPERATIONS_LEVEL } from "../level.ts";
+import type { Limits } from "../limits.ts";
+import { BAD_REQUEST, SEQUENCE_STALE } from "../reasons.ts";
+import type { Reply } from "../reply.ts";
+import { ESTABLISHED, FREE, ROW_BYTES, readRow, Session, writeRow } from "./session.ts";
+import { Windows } from "./windows.ts";
 
 /** Number of lines in the direct-mapped cache of sessions. */
 export const LINES = 16;

@@ -1,15 +1,15 @@
 /** Reads the store's items of a snapshot (snapshot.ts). */
-import { compare, copy, readArray } from "../bytes";
-import type { Limits } from "../limits";
-import { WORK_ITEM } from "../work";
-import { pairBytes } from "./capacity";
-import type { Contents } from "./contents";
-import { EVENT_INTEGERS } from "./history";
-import { NO_LEASE } from "./leases";
-import { ROW_INTEGERS, readRow } from "./session";
-import { COMPACTED, EVENTS, KEYS, LEASES, REVISION, SESSIONS, storeItemBytes } from "./snapshot";
-import { ITEM_INTEGERS } from "./view";
-import { KEPT_MAX, windowCount } from "./windows";
+import { compare, copy, readArray } from "../bytes.ts";
+import type { Limits } from "../limits.ts";
+import { WORK_ITEM } from "../work.ts";
+import { pairBytes } from "./capacity.ts";
+import type { Contents } from "./contents.ts";
+import { EVENT_INTEGERS } from "./history.ts";
+import { NO_LEASE } from "./leases.ts";
+import { ROW_INTEGERS, readRow } from "./session.ts";
+import { COMPACTED, EVENTS, KEYS, LEASES, REVISION, SESSIONS, storeItemBytes } from "./snapshot.ts";
+import { ITEM_INTEGERS } from "./view.ts";
+import { KEPT_MAX, windowCount } from "./windows.ts";
 
 /** Widths in bits of the integers of a session's row. */
 const SESSION_BITS: readonly number[] = Object.freeze([48, 48, 32, 32, 32, 48, 16, 48, 48, 48, 32]);

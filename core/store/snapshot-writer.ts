@@ -1,12 +1,12 @@
 /** Writes the store's items of a snapshot (snapshot.ts). */
-import { assert } from "../assert";
-import { copy, writeArray, writeIntegers } from "../bytes";
-import type { Contents } from "./contents";
-import { EVENT_INTEGERS } from "./history";
-import { NONE } from "./keys";
-import { ROW_INTEGERS, writeRow } from "./session";
-import { COMPACTED, EVENTS, KEYS, LEASE_INTEGERS, LEASES, REVISION, SESSIONS } from "./snapshot";
-import { ITEM_INTEGERS } from "./view";
+import { assert } from "../assert.ts";
+import { copy, writeArray, writeIntegers } from "../bytes.ts";
+import type { Contents } from "./contents.ts";
+import { EVENT_INTEGERS } from "./history.ts";
+import { NONE } from "./keys.ts";
+import { ROW_INTEGERS, writeRow } from "./session.ts";
+import { COMPACTED, EVENTS, KEYS, LEASE_INTEGERS, LEASES, REVISION, SESSIONS } from "./snapshot.ts";
+import { ITEM_INTEGERS } from "./view.ts";
 
 /** The value of `part` after the keys, which are the last part. */
 const END = KEYS + 1;

@@ -18,9 +18,9 @@
  *
  * All replicas write the same items, however they reached the state and whichever engine stores it.
  */
-import type { Limits } from "../limits";
-import { itemBytesMax } from "./capacity";
-import { ROW_INTEGERS } from "./session";
+import type { Limits } from "../limits.ts";
+import { itemBytesMax } from "./capacity.ts";
+import { ROW_INTEGERS } from "./session.ts";
 
 /** The store's integers in the head. The last four count the items of each kind, in their order. */
 export const REVISION = 0;

@@ -8,9 +8,9 @@
  * takes no revision. Applying allocates nothing, and a put makes few calls: every node applies every entry.
  */
 
-import { assert } from "../assert";
-import { stringHeaderBytes } from "../byte-string";
-import { crc32c, readRecord } from "../bytes";
+import { assert } from "../assert.ts";
+import { stringHeaderBytes } from "../byte-string.ts";
+import { crc32c, readRecord } from "../bytes.ts";
 import {
 	ADDS,
 	CHANGES_KEY,
@@ -42,10 +42,10 @@ import {
 	VALUE_LENGTH,
 	VALUE_OFFSET,
 	WINDOW,
-} from "../command";
-import { ENTRY_COMMAND, ENTRY_CONFIGURATION, ENTRY_NO_OP } from "../entry";
-import { DATAGRAM_BYTES, type Limits } from "../limits";
-import { OPENING, OPENING_BYTES, openingHigh, openingLow } from "../opening";
+} from "../command.ts";
+import { ENTRY_COMMAND, ENTRY_CONFIGURATION, ENTRY_NO_OP } from "../entry.ts";
+import { DATAGRAM_BYTES, type Limits } from "../limits.ts";
+import { OPENING, OPENING_BYTES, openingHigh, openingLow } from "../opening.ts";
 import {
 	BAD_REQUEST,
 	COMPACTED,
@@ -62,24 +62,24 @@ import {
 	SESSION_EXPIRED,
 	SESSION_LIMIT,
 	VALUE_TOO_LARGE,
-} from "../reasons";
-import { Reply } from "../reply";
-import type { StateMachine } from "../state-machine";
-import { WORK_COMMAND, WORK_SESSION } from "../work";
-import { Arena } from "./arena";
-import { Contents } from "./contents";
-import type { Engine } from "./engine";
-import { Growth } from "./growth";
-import { vacate } from "./headroom";
-import type { Found } from "./history";
-import { NO_LEASE, recordsLease } from "./leases";
-import { LongCommand } from "./long-command";
-import type { Session } from "./session";
-import { LINES } from "./sessions";
-import { storeItemBytes } from "./snapshot";
-import { StoreReader } from "./snapshot-reader";
-import { StoreWriter } from "./snapshot-writer";
-import { Transaction } from "./transaction";
+} from "../reasons.ts";
+import { Reply } from "../reply.ts";
+import type { StateMachine } from "../state-machine.ts";
+import { WORK_COMMAND, WORK_SESSION } from "../work.ts";
+import { Arena } from "./arena.ts";
+import { Contents } from "./contents.ts";
+import type { Engine } from "./engine.ts";
+import { Growth } from "./growth.ts";
+import { vacate } from "./headroom.ts";
+import type { Found } from "./history.ts";
+import { NO_LEASE, recordsLease } from "./leases.ts";
+import { LongCommand } from "./long-command.ts";
+import type { Session } from "./session.ts";
+import { LINES } from "./sessions.ts";
+import { storeItemBytes } from "./snapshot.ts";
+import { StoreReader } from "./snapshot-reader.ts";
+import { StoreWriter } from "./snapshot-writer.ts";
+import { Transaction } from "./transaction.ts";
 
 export class Store extends Contents implements StateMachine {
 	readonly reader = new CommandReader();

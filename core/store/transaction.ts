@@ -1,6 +1,6 @@
 /** Reads the program of a transaction (core/program.ts), item by item. `long-command.ts` applies it. */
-import { compare, readArray } from "../bytes";
-import type { Limits } from "../limits";
+import { compare, readArray } from "../bytes.ts";
+import type { Limits } from "../limits.ts";
 import {
 	COMPARISON_INTEGERS,
 	EQUAL,
@@ -18,13 +18,13 @@ import {
 	TARGET_VERSION,
 	TRANSACTION_DELETE,
 	TRANSACTION_PUT,
-} from "../program";
-import { BAD_REQUEST, DONE, KEY_TOO_LARGE, TOO_MANY_OPERATIONS, VALUE_TOO_LARGE } from "../reasons";
-import { WORK_LOOK, type Work } from "../work";
-import { pairBytes } from "./capacity";
-import type { Found } from "./history";
-import { NO_LEASE } from "./leases";
-import type { Range } from "./range";
+} from "../program.ts";
+import { BAD_REQUEST, DONE, KEY_TOO_LARGE, TOO_MANY_OPERATIONS, VALUE_TOO_LARGE } from "../reasons.ts";
+import { WORK_LOOK, type Work } from "../work.ts";
+import { pairBytes } from "./capacity.ts";
+import type { Found } from "./history.ts";
+import { NO_LEASE } from "./leases.ts";
+import type { Range } from "./range.ts";
 
 /** Columns of a comparison: its integers, then offset and length of its key, end and value. */
 const TARGET = 0;

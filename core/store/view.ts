@@ -1,14 +1,14 @@
 /** Reads the state as it is, or as it was at an earlier revision that the history still reaches. */
-import { stringHeaderBytes } from "../byte-string";
-import { copy, writeIntegers } from "../bytes";
-import { COUNT_ONLY, KEYS_ONLY } from "../range-flags";
-import { COMPACTED, DONE, FUTURE_REVISION } from "../reasons";
-import { WORK_LOOK } from "../work";
-import type { Engine } from "./engine";
-import type { Found } from "./history";
-import { type Keys, NO_VALUE, NONE } from "./keys";
-import { NO_LEASE } from "./leases";
-import type { Bookmark, Range } from "./range";
+import { stringHeaderBytes } from "../byte-string.ts";
+import { copy, writeIntegers } from "../bytes.ts";
+import { COUNT_ONLY, KEYS_ONLY } from "../range-flags.ts";
+import { COMPACTED, DONE, FUTURE_REVISION } from "../reasons.ts";
+import { WORK_LOOK } from "../work.ts";
+import type { Engine } from "./engine.ts";
+import type { Found } from "./history.ts";
+import { type Keys, NO_VALUE, NONE } from "./keys.ts";
+import { NO_LEASE } from "./leases.ts";
+import type { Bookmark, Range } from "./range.ts";
 
 /** Integers of an item: create revision, modification revision, version and lease. */
 export const ITEM_INTEGERS = 4;

@@ -3,9 +3,9 @@
  * docs/internals/design.md#a-window-of-writes). A client that has several commands in flight needs a window, which is a
  * ring of such replies. Few sessions write that fast at the same time, so all sessions share a small pool of windows.
  */
-import { WINDOW } from "../command";
-import type { Limits } from "../limits";
-import { Session } from "./session";
+import { WINDOW } from "../command.ts";
+import type { Limits } from "../limits.ts";
+import { Session } from "./session.ts";
 
 /** The room that a snapshot reserves for this many sessions also holds one window (core/journal/medium/layout.ts). */
 const SESSIONS_PER_WINDOW = 20;

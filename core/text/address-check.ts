@@ -2,7 +2,7 @@
  * Checks the address of a member, for `balsa format`, `balsa member add` and a board's console. If other nodes cannot
  * send to it, the member never hears them.
  */
-import type { Configuration } from "../configuration";
+import type { Configuration } from "../configuration.ts";
 
 const LOOPBACK = 127;
 const MULTICAST = 224;

@@ -37,8 +37,8 @@ import {
 	EVENT_TRUNCATED,
 	EVENT_USED_UP,
 	EVENT_VOTE,
-} from "../events";
-import { statusName } from "../journal/status";
+} from "../events.ts";
+import { statusName } from "../journal/status.ts";
 import {
 	APPEND_REQUEST,
 	APPEND_RESPONSE,
@@ -58,7 +58,7 @@ import {
 	TRANSFER_VOTE_REQUEST,
 	VOTE_REQUEST,
 	VOTE_RESPONSE,
-} from "../raft/data/messages";
+} from "../raft/data/messages.ts";
 import {
 	FOLLOWER,
 	STEP_DOWN_DIFFERS,
@@ -67,12 +67,12 @@ import {
 	STEP_DOWN_REMOVED,
 	STEP_DOWN_TERM,
 	STEP_DOWN_TRANSFER,
-} from "../raft/data/role";
-import { SECOND_LEADER } from "../raft/rules/credibility";
-import { reasonName } from "../reasons";
-import { roleName } from "../wire/status";
-import { dottedAddress } from "./address-check";
-import { CALLBACK_NAMES, ERROR_NAMES } from "./thrown";
+} from "../raft/data/role.ts";
+import { SECOND_LEADER } from "../raft/rules/credibility.ts";
+import { reasonName } from "../reasons.ts";
+import { roleName } from "../wire/status.ts";
+import { dottedAddress } from "./address-check.ts";
+import { CALLBACK_NAMES, ERROR_NAMES } from "./thrown.ts";
 
 const MESSAGES: { readonly [kind: number]: string } = Object.freeze({
 	[PRE_VOTE_REQUEST]: "pre-vote request",

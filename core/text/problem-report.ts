@@ -1,7 +1,7 @@
 /** Converts between the problems of a member and the bytes of its report (core/wire/messages.cddl). */
 
-import { copy, textFrom, utf8Of } from "../bytes";
-import { type Finding, PROBLEM_CODES } from "../wire/problems";
+import { copy, textFrom, utf8Of } from "../bytes.ts";
+import { type Finding, PROBLEM_CODES } from "../wire/problems.ts";
 
 export const NAME_BYTES_MAX = 64;
 const TEXT_BYTES_MAX = 120;

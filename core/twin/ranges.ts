@@ -3,7 +3,7 @@
  * `| 0` lets V8 count in integers.
  */
 
-import { copyShort, SHORT_BYTES_MAX } from "./short-copy";
+import { copyShort, SHORT_BYTES_MAX } from "./short-copy.ts";
 
 const LOOP_BYTES_MAX = 64;
 

@@ -1,5 +1,5 @@
 /** Converts between text and UTF-8, because not every engine has a TextEncoder. The C twin is platform/native/utf8.h. */
-import { check } from "./ranges";
+import { check } from "./ranges.ts";
 
 const REPLACEMENT = 0xfffd;
 

@@ -3,9 +3,9 @@
  * its byte strings. The codec writes into and reads from the caller's buffer, and one native call
  * handles a whole row. It accepts exactly what it writes, so each message has one encoding.
  */
-import { writeStringHeader } from "../byte-string";
-import { copy, NO_ROOM, OUT_OF_RANGE, readRecord, SHAPE_BYTES, UNKNOWN_KIND, writeArray } from "../bytes";
-import type { Message } from "../raft/data/messages";
+import { writeStringHeader } from "../byte-string.ts";
+import { copy, NO_ROOM, OUT_OF_RANGE, readRecord, SHAPE_BYTES, UNKNOWN_KIND, writeArray } from "../bytes.ts";
+import type { Message } from "../raft/data/messages.ts";
 import {
 	APPEND_REQUEST,
 	FETCH_RESPONSE,
@@ -13,12 +13,12 @@ import {
 	RECEIVED_COLUMNS_MAX as MEMBER_COLUMNS_MAX,
 	PRE_VOTE_REQUEST,
 	SNAPSHOT_REQUEST,
-} from "../raft/data/messages";
-import type { ClientMessage } from "./client-messages";
-import { isPeerMessage, READ_REQUEST, READ_RESPONSE, REQUEST, RESPONSE, STATUS_RESPONSE } from "./client-messages";
-import { DROP_CBOR, DROP_KIND, DROP_RANGE } from "./drops";
-import { BODY_LIMIT, BODY_OFFSET } from "./frame";
-import { COLUMNS_MAX, KINDS, LAYOUTS, type Layouts } from "./schema";
+} from "../raft/data/messages.ts";
+import type { ClientMessage } from "./client-messages.ts";
+import { isPeerMessage, READ_REQUEST, READ_RESPONSE, REQUEST, RESPONSE, STATUS_RESPONSE } from "./client-messages.ts";
+import { DROP_CBOR, DROP_KIND, DROP_RANGE } from "./drops.ts";
+import { BODY_LIMIT, BODY_OFFSET } from "./frame.ts";
+import { COLUMNS_MAX, KINDS, LAYOUTS, type Layouts } from "./schema.ts";
 
 /**
  * `shapes` packs the counts of a kind into one number, columns + 16 × strings, because each read of a typed array costs

@@ -13,9 +13,9 @@
  * - The index of the entry that holds the configuration comes last. The configuration that a node was formatted
  *   with has none.
  */
-import { NO_ROOM, readArray, readIntegers, writeArray, writeIntegers } from "../bytes";
-import type { Configuration } from "../configuration";
-import { DRIFT_PER_MILLE, NOBODY, ROLE_NONE, ROLE_WITNESS_LEARNER } from "../configuration";
+import { NO_ROOM, readArray, readIntegers, writeArray, writeIntegers } from "../bytes.ts";
+import type { Configuration } from "../configuration.ts";
+import { DRIFT_PER_MILLE, NOBODY, ROLE_NONE, ROLE_WITNESS_LEARNER } from "../configuration.ts";
 
 /** Numbers before the members: those that are always present, and those that are present only when needed. */
 const NUMBERS = 5;

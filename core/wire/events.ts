@@ -1,7 +1,7 @@
 /** A page of a WATCH: the byte string of its response, a CBOR sequence of events (messages.cddl) as `Changes` writes it. */
-import { NOT_CANONICAL, readIntegers } from "../bytes";
-import { EVENT_DELETION, EVENT_PUT, HAS_BEFORE, LACKS_BEFORE } from "../watch-flags";
-import { PAGE_BROKEN, PAGE_PAIR, PageReader } from "./page";
+import { NOT_CANONICAL, readIntegers } from "../bytes.ts";
+import { EVENT_DELETION, EVENT_PUT, HAS_BEFORE, LACKS_BEFORE } from "../watch-flags.ts";
+import { PAGE_BROKEN, PAGE_PAIR, PageReader } from "./page.ts";
 
 /** What a key was before an event. Version 0 says that it did not exist, or that the watch does not want to know. */
 class Before {

@@ -4,7 +4,7 @@
  *
  *   create revision u48, modification revision u48, version u32, lease u48, key, value
  */
-import { NOT_CANONICAL, readIntegers } from "../bytes";
+import { NOT_CANONICAL, readIntegers } from "../bytes.ts";
 
 const COLUMNS = 4;
 const REVISION_MAX = 0xffffffffffff;

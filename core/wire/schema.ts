@@ -21,8 +21,8 @@ import {
 	TRANSFER_VOTE_REQUEST,
 	VOTE_REQUEST,
 	VOTE_RESPONSE,
-} from "../raft/data/messages";
-import { READ_REQUEST, READ_RESPONSE, REQUEST, RESPONSE, STATUS_RESPONSE } from "./client-messages";
+} from "../raft/data/messages.ts";
+import { READ_REQUEST, READ_RESPONSE, REQUEST, RESPONSE, STATUS_RESPONSE } from "./client-messages.ts";
 
 const FLAG = 1;
 /** Status of an append response, 0 to 3. */

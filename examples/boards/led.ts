@@ -4,19 +4,19 @@
  *
  * Node and client fit the memory of an ESP32 with profile S, which suits up to four members (docs/internals/design.md).
  */
-import { Client } from "../../core/client/client";
-import { BOARD_CLIENT_LIMITS } from "../../core/client/limits";
-import { Election } from "../../core/client/recipes/election";
-import { PROFILE_S } from "../../core/limits";
-import { BoardDriver } from "../../core/replica/board-driver";
-import { Replica } from "../../core/replica/replica";
-import { learnMembers, SharedNetwork } from "../../core/replica/shared-network";
+import { Client } from "../../core/client/client.ts";
+import { BOARD_CLIENT_LIMITS } from "../../core/client/limits.ts";
+import { Election } from "../../core/client/recipes/election.ts";
+import { PROFILE_S } from "../../core/limits.ts";
+import { BoardDriver } from "../../core/replica/board-driver.ts";
+import { Replica } from "../../core/replica/replica.ts";
+import { learnMembers, SharedNetwork } from "../../core/replica/shared-network.ts";
 import { print, random32, setTurn } from "../../platform/qemu/board";
-import { BoardClock } from "../../platform/qemu/clock";
-import { BoardEntropy } from "../../platform/qemu/entropy";
-import { BoardFlash } from "../../platform/qemu/flash";
-import { BoardGauges } from "../../platform/qemu/gauges";
-import { BoardNetwork } from "../../platform/qemu/network";
+import { BoardClock } from "../../platform/qemu/clock.ts";
+import { BoardEntropy } from "../../platform/qemu/entropy.ts";
+import { BoardFlash } from "../../platform/qemu/flash.ts";
+import { BoardGauges } from "../../platform/qemu/gauges.ts";
+import { BoardNetwork } from "../../platform/qemu/network.ts";
 
 const PORT = 7000;
 /** How long the others wait when the board that drives the LED has died. */

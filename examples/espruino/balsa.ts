@@ -1,9 +1,9 @@
 /** The module `balsa` for Espruino. README.md shows its calls. */
-import { DONE, reasonName } from "../../core/reasons";
-import { Connection, type Options } from "./connection";
-import { bytesOf, textOf } from "./espruino";
-import { Lock } from "./lock";
-import { watchKey } from "./watch";
+import { DONE, reasonName } from "../../core/reasons.ts";
+import { Connection, type Options } from "./connection.ts";
+import { bytesOf, textOf } from "./espruino.ts";
+import { Lock } from "./lock.ts";
+import { watchKey } from "./watch.ts";
 
 /** null, or the name of a reason of core/reasons.ts. */
 type Failure = string | null;

@@ -1,10 +1,10 @@
 /** A client of core/client with a UDP socket of Espruino, its timer, and a callback for each call. */
-import type { Call } from "../../core/client/call";
-import { Client } from "../../core/client/client";
-import type { Verb } from "../../core/client/recipes/driver";
-import { DATAGRAM_BYTES } from "../../core/limits";
-import { DONE } from "../../core/reasons";
-import { bytesOf, createSocket, random32, type Socket, textOf, wallMs } from "./espruino";
+import type { Call } from "../../core/client/call.ts";
+import { Client } from "../../core/client/client.ts";
+import type { Verb } from "../../core/client/recipes/driver.ts";
+import { DATAGRAM_BYTES } from "../../core/limits.ts";
+import { DONE } from "../../core/reasons.ts";
+import { bytesOf, createSocket, random32, type Socket, textOf, wallMs } from "./espruino.ts";
 
 export interface Options {
 	/** The cluster's id, 16 hexadecimal digits. */

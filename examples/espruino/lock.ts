@@ -2,17 +2,17 @@
  * A place in the line of core/client/recipes/line.ts, with the same keys, so that it also excludes `balsa lock`. That
  * recipe consists of asynchronous functions, which Espruino does not have.
  */
-import type { Call } from "../../core/client/call";
-import { keepAlive } from "../../core/client/leases";
-import { mayPass, type Verb } from "../../core/client/recipes/driver";
-import { sortable } from "../../core/client/recipes/names";
-import { grant, revoke } from "../../core/client/store-calls";
-import { RETRY_MS_MAX, RETRY_MS_MIN } from "../../core/client/timing";
-import { DONE, KEY_NOT_FOUND, LEASE_NOT_FOUND, NOT_LEADER } from "../../core/reasons";
-import { PAGE_PAIR, PageReader } from "../../core/wire/page";
-import type { Connection } from "./connection";
-import { bytesOf, textOf } from "./espruino";
-import { watchKey } from "./watch";
+import type { Call } from "../../core/client/call.ts";
+import { keepAlive } from "../../core/client/leases.ts";
+import { mayPass, type Verb } from "../../core/client/recipes/driver.ts";
+import { sortable } from "../../core/client/recipes/names.ts";
+import { grant, revoke } from "../../core/client/store-calls.ts";
+import { RETRY_MS_MAX, RETRY_MS_MIN } from "../../core/client/timing.ts";
+import { DONE, KEY_NOT_FOUND, LEASE_NOT_FOUND, NOT_LEADER } from "../../core/reasons.ts";
+import { PAGE_PAIR, PageReader } from "../../core/wire/page.ts";
+import type { Connection } from "./connection.ts";
+import { bytesOf, textOf } from "./espruino.ts";
+import { watchKey } from "./watch.ts";
 
 /** How long others wait after this board has died. */
 const SECONDS = 10;

@@ -1,8 +1,8 @@
 /** Runs a watch of core/client for one key. */
-import { Watch } from "../../core/client/watch";
-import { DONE } from "../../core/reasons";
-import type { Answered, Connection } from "./connection";
-import { bytesOf, textOf } from "./espruino";
+import { Watch } from "../../core/client/watch.ts";
+import { DONE } from "../../core/reasons.ts";
+import type { Answered, Connection } from "./connection.ts";
+import { bytesOf, textOf } from "./espruino.ts";
 
 /** @param value undefined for a deletion. A reason other than DONE ends the watch */
 type Changed = (reason: number, value?: string, revision?: number) => void;

@@ -2,9 +2,9 @@
  * Random numbers for a board whose program brings its own network. Without a running radio, an ESP32 promises only
  * pseudo-random numbers. So each boot adds another offset, and nonces differ even if the hardware repeats its sequence.
  */
-import type { Entropy } from "../../core/ports";
+import type { Entropy } from "../../core/ports.ts";
 import { random32 } from "../../platform/moddable/natives";
-import type { Supervisor } from "./supervisor";
+import type { Supervisor } from "./supervisor.ts";
 
 /** A setting: how many boots have needed an offset. */
 const BOOTS = "boots";

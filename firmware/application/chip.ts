@@ -1,14 +1,14 @@
 /** Prepares an ESP32 for the user's program, which may fail or wait for good before it makes its `Cluster`. */
 import config from "mc/config";
 import Timer from "timer";
-import type { TimeSocket } from "../../application/access/host";
+import type { TimeSocket } from "../../application/access/host.ts";
 import { lookForRejections, resetReason, startIpStack, timeReceive, timeSend } from "../../platform/moddable/natives";
-import { DeviceTextStore } from "../../platform/moddable/settings-store";
-import { NATIVE_FIRMWARE } from "../../platform/native/firmware";
+import { DeviceTextStore } from "../../platform/moddable/settings-store.ts";
+import { NATIVE_FIRMWARE } from "../../platform/native/firmware.ts";
 import { limitTrial } from "../../platform/native/update";
-import { type AbortHook, printAbort, printLine, restartNow } from "../board/abort";
-import type { TextStore } from "../board/settings";
-import { type Platform, Supervisor } from "./supervisor";
+import { type AbortHook, printAbort, printLine, restartNow } from "../board/abort.ts";
+import type { TextStore } from "../board/settings.ts";
+import { type Platform, Supervisor } from "./supervisor.ts";
 
 const DEAD_STRIP =
 	"dead strip: the build left out a built-in function that no module names. Write view.getInt16, not view[name] (docs/debugging.md)";

@@ -2,13 +2,13 @@
  * The base class of the default export of the module "balsa" on an ESP32. That module must only declare classes: a call at
  * its top level, or a static field, would keep every method of the node from being translated (host/build/natives/meaning.ts).
  */
-import { Cluster } from "../../application/cluster";
-import { type ClusterOptions, checkClusterOptions } from "../../application/options";
-import type { Limits } from "../../core/limits";
-import type { Replica } from "../../core/replica/replica";
-import { isReserved } from "../board/serial/console";
-import { ApplicationBoard } from "./board";
-import { memberSupervisor } from "./chip";
+import { Cluster } from "../../application/cluster.ts";
+import { type ClusterOptions, checkClusterOptions } from "../../application/options.ts";
+import type { Limits } from "../../core/limits.ts";
+import type { Replica } from "../../core/replica/replica.ts";
+import { isReserved } from "../board/serial/console.ts";
+import { ApplicationBoard } from "./board.ts";
+import { memberSupervisor } from "./chip.ts";
 
 /** Modules are frozen into flash, so this is a global. */
 interface Globals {

@@ -1,8 +1,8 @@
 /** The port `Firmware` of a node beside an application. */
-import { releaseWork } from "../../application/member/job-report";
-import type { Runtime } from "../../application/runtime/runtime";
-import { FIRMWARE_PHASE, type Firmware, PHASE_RESTARTING } from "../../core/ports";
-import { NATIVE_FIRMWARE } from "../../platform/native/firmware";
+import { releaseWork } from "../../application/member/job-report.ts";
+import type { Runtime } from "../../application/runtime/runtime.ts";
+import { FIRMWARE_PHASE, type Firmware, PHASE_RESTARTING } from "../../core/ports.ts";
+import { NATIVE_FIRMWARE } from "../../platform/native/firmware.ts";
 
 interface Timers {
 	set(callback: () => void): unknown;

@@ -1,8 +1,8 @@
 /** The native driver of the outputs, for members and for client boards. */
-import type { OutputDriver } from "../../application/access/host";
+import type { OutputDriver } from "../../application/access/host.ts";
 import { chipName, outputDrive, outputOpen, outputsRestartAt } from "../../platform/moddable/natives";
-import { CHIP } from "./chip";
-import { consolePinNote } from "./console-pins";
+import { CHIP } from "./chip.ts";
+import { consolePinNote } from "./console-pins.ts";
 
 export const OUTPUTS: OutputDriver = Object.freeze({
 	open: openOutput,

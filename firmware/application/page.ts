@@ -1,13 +1,13 @@
 /** The boards' own page, on the TCP port and the mDNS of a chip. */
-import { Cluster } from "../../application/cluster";
-import { Changes } from "../../application/page/changes";
-import { type Entities, Overview } from "../../application/page/overview";
-import { type Port, Server } from "../../application/page/server";
+import { Cluster } from "../../application/cluster.ts";
+import { Changes } from "../../application/page/changes.ts";
+import { type Entities, Overview } from "../../application/page/overview.ts";
+import { type Port, Server } from "../../application/page/server.ts";
 import { multicastHear } from "../../platform/moddable/natives";
 import { pageEnd, pageFree, pageListen, pageRead, pageWrite } from "../../platform/moddable/page/natives";
-import type { ApplicationBoard } from "./board";
-import { memberSupervisor } from "./chip";
-import { noteCall } from "./standby";
+import type { ApplicationBoard } from "./board.ts";
+import { memberSupervisor } from "./chip.ts";
+import { noteCall } from "./standby.ts";
 
 function portOf(board: ApplicationBoard): Port {
 	return {

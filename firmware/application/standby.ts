@@ -7,9 +7,9 @@
  *   page0   ["pump"]                      the arguments between the `Cluster` and the last one
  *   page1   {"pump/mode":{…},…}           some fields of the last argument
  */
-import type * as Recipes from "../../application/recipes/all";
-import type { Crashes } from "../board/crashes";
-import type { TextStore } from "../board/settings";
+import type * as Recipes from "../../application/recipes/all.ts";
+import type { Crashes } from "../board/crashes.ts";
+import type { TextStore } from "../board/settings.ts";
 
 const CALLS = Object.freeze({ alerts: "sendAlerts", page: "servePage", recipes: "keepEvents" });
 /** Small parts need little RAM at a time, and together they leave most of the settings' flash free. */

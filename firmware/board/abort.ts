@@ -7,7 +7,7 @@
  * leads to `fxAbort` again, until XS reports a stack overflow instead of the real error.
  */
 import { consoleFlush, consoleOpen, consoleWrite, restart } from "../../platform/moddable/natives";
-import { messageOf } from "./text";
+import { messageOf } from "./text.ts";
 
 export interface AbortHook {
 	abort?: (reason: string, thrown: unknown) => unknown;

@@ -4,22 +4,22 @@
  */
 import config from "mc/config";
 import Timer from "timer";
-import { NOBODY } from "../../core/configuration";
-import type { Identity } from "../../core/journal/identity";
-import { readSecrets } from "../../core/journal/secret";
-import { isFromAnotherVersion, READY, STARTING, statusName, UNFORMATTED } from "../../core/journal/status";
-import { DATAGRAM_BYTES, type Limits, PROFILE_M } from "../../core/limits";
-import type { Flash, Network, Trace } from "../../core/ports";
-import { DONE, reasonName } from "../../core/reasons";
-import { Bystander } from "../../core/replica/bystander";
-import type { Member } from "../../core/replica/member";
-import type { NodePorts } from "../../core/replica/node-ports";
-import { Replica } from "../../core/replica/replica";
-import { between, type Slices } from "../../core/slices";
-import { DeviceClock } from "../../platform/moddable/clock";
-import { DeviceEntropy } from "../../platform/moddable/entropy";
-import { DeviceFlash } from "../../platform/moddable/flash";
-import { DeviceGauges } from "../../platform/moddable/gauges";
+import { NOBODY } from "../../core/configuration.ts";
+import type { Identity } from "../../core/journal/identity.ts";
+import { readSecrets } from "../../core/journal/secret.ts";
+import { isFromAnotherVersion, READY, STARTING, statusName, UNFORMATTED } from "../../core/journal/status.ts";
+import { DATAGRAM_BYTES, type Limits, PROFILE_M } from "../../core/limits.ts";
+import type { Flash, Network, Trace } from "../../core/ports.ts";
+import { DONE, reasonName } from "../../core/reasons.ts";
+import { Bystander } from "../../core/replica/bystander.ts";
+import type { Member } from "../../core/replica/member.ts";
+import type { NodePorts } from "../../core/replica/node-ports.ts";
+import { Replica } from "../../core/replica/replica.ts";
+import { between, type Slices } from "../../core/slices.ts";
+import { DeviceClock } from "../../platform/moddable/clock.ts";
+import { DeviceEntropy } from "../../platform/moddable/entropy.ts";
+import { DeviceFlash } from "../../platform/moddable/flash.ts";
+import { DeviceGauges } from "../../platform/moddable/gauges.ts";
 import {
 	consoleFlush,
 	freeBytes,
@@ -31,31 +31,31 @@ import {
 	radioChannel,
 	random32,
 } from "../../platform/moddable/natives";
-import { DeviceNetwork } from "../../platform/moddable/network";
-import { Station } from "../../platform/moddable/station";
-import { NATIVE_CIPHER } from "../../platform/native/cipher";
-import { NATIVE_FIRMWARE } from "../../platform/native/firmware";
-import { ConsoleTrace } from "../shared/events";
-import { type AbortHook, printAbort, restartNow } from "./abort";
-import { countBoot } from "./boot-count";
-import { CALM_MS, type Crashes } from "./crashes";
-import { Discovery } from "./discovery";
-import { checkNew, formatJoiner, formatMember } from "./format";
-import { expectsDatagrams, heardLine, hearsNobody, progressOf } from "./heard";
-import { drawCluster, formatCluster, formatMac, parseAddress, parseMac } from "./identity";
-import { followReturn, journalOwner, refusalStatus, statusWords } from "./journal-owner";
-import { keysLine, parseKey, writeKey } from "./key";
-import { followOrder, passwordAge, stayTogether } from "./networks";
-import { LIGHT_FOLLOWER, LIGHT_LEADER, LIGHT_NO_LEADER, LIGHT_NO_NODE, LIGHT_STEP_MS, Panel } from "./panel";
-import { continueRecovery, objectionTo, recoverByForce, survey } from "./recovery";
-import { checkedLine } from "./serial/checked-line";
-import type { Actions } from "./serial/console";
-import { Serial } from "./serial/serial";
-import { ADMITTED, admissionName, NEW_BOARD, Settings } from "./settings";
-import { SparePath } from "./spare-path";
-import { sendSyslog } from "./syslog";
-import { Task } from "./task";
-import { bytesOf, messageOf } from "./text";
+import { DeviceNetwork } from "../../platform/moddable/network.ts";
+import { Station } from "../../platform/moddable/station.ts";
+import { NATIVE_CIPHER } from "../../platform/native/cipher.ts";
+import { NATIVE_FIRMWARE } from "../../platform/native/firmware.ts";
+import { ConsoleTrace } from "../shared/events.ts";
+import { type AbortHook, printAbort, restartNow } from "./abort.ts";
+import { countBoot } from "./boot-count.ts";
+import { CALM_MS, type Crashes } from "./crashes.ts";
+import { Discovery } from "./discovery.ts";
+import { checkNew, formatJoiner, formatMember } from "./format.ts";
+import { expectsDatagrams, heardLine, hearsNobody, progressOf } from "./heard.ts";
+import { drawCluster, formatCluster, formatMac, parseAddress, parseMac } from "./identity.ts";
+import { followReturn, journalOwner, refusalStatus, statusWords } from "./journal-owner.ts";
+import { keysLine, parseKey, writeKey } from "./key.ts";
+import { followOrder, passwordAge, stayTogether } from "./networks.ts";
+import { LIGHT_FOLLOWER, LIGHT_LEADER, LIGHT_NO_LEADER, LIGHT_NO_NODE, LIGHT_STEP_MS, Panel } from "./panel.ts";
+import { continueRecovery, objectionTo, recoverByForce, survey } from "./recovery.ts";
+import { checkedLine } from "./serial/checked-line.ts";
+import type { Actions } from "./serial/console.ts";
+import { Serial } from "./serial/serial.ts";
+import { ADMITTED, admissionName, NEW_BOARD, Settings } from "./settings.ts";
+import { SparePath } from "./spare-path.ts";
+import { sendSyslog } from "./syslog.ts";
+import { Task } from "./task.ts";
+import { bytesOf, messageOf } from "./text.ts";
 
 /** How often the board looks at the console and at mDNS. The UART's buffer of 1,024 bytes fills in 89 ms at the earliest. */
 const STEP_MS = 20;

@@ -2,8 +2,8 @@
  * Counts crashes across restarts. A fault that comes back at each start would restart a board twenty times a minute: each
  * boot writes to its flash, the others see a voter come and go, and nobody gets to type on the console.
  */
-import { RESETS } from "../../core/text/resets";
-import { isLater, type TextStore } from "./settings";
+import { RESETS } from "../../core/text/resets.ts";
+import { isLater, type TextStore } from "./settings.ts";
 
 /** So many crashes in a row are a loop. */
 const CRASHES_MAX = 5;

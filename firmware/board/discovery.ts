@@ -7,9 +7,9 @@
  * A node without a leader asks for the others. Anyone can forge a response, so it is only a rumour: the node asks at that
  * address, and believes the member's own answer (docs/internals/design.md#addresses).
  */
-import { NOBODY } from "../../core/configuration";
-import { endpointOf } from "../../core/replica/effects/addresses";
-import type { Member } from "../../core/replica/member";
+import { NOBODY } from "../../core/configuration.ts";
+import { endpointOf } from "../../core/replica/effects/addresses.ts";
+import type { Member } from "../../core/replica/member.ts";
 import {
 	multicastAddress,
 	multicastPort,
@@ -30,10 +30,10 @@ import {
 	TYPE_PTR,
 	TYPE_SRV,
 	TYPE_TXT,
-} from "./dns";
-import { formatCluster, parseAddress } from "./identity";
-import type { Settings } from "./settings";
-import { bytesOf } from "./text";
+} from "./dns.ts";
+import { formatCluster, parseAddress } from "./identity.ts";
+import type { Settings } from "./settings.ts";
+import { bytesOf } from "./text.ts";
 
 const SERVICE = "_balsa._udp.local";
 /** 224.0.0.251 */

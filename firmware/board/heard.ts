@@ -1,11 +1,11 @@
 /** The line of `show` about the members that a board hears. It tells wrong addresses from boards that are off. */
-import { NOBODY } from "../../core/configuration";
-import { STARTING } from "../../core/journal/status";
-import { NO_PEER } from "../../core/raft/data/peer-slots";
-import { LEADER } from "../../core/raft/data/role";
-import { leaderAgeMs } from "../../core/replica/calls/node-reads";
-import type { Member } from "../../core/replica/member";
-import type { Replica } from "../../core/replica/replica";
+import { NOBODY } from "../../core/configuration.ts";
+import { STARTING } from "../../core/journal/status.ts";
+import { NO_PEER } from "../../core/raft/data/peer-slots.ts";
+import { LEADER } from "../../core/raft/data/role.ts";
+import { leaderAgeMs } from "../../core/replica/calls/node-reads.ts";
+import type { Member } from "../../core/replica/member.ts";
+import type { Replica } from "../../core/replica/replica.ts";
 
 /** @returns a line for the console */
 export function heardLine(replica: Replica): string {

@@ -1,6 +1,6 @@
 /** Finds which node a journal belongs to, without opening it: opening would write the next boot epoch. */
-import { completeFormat, Remains } from "../../core/journal/boot/remains";
-import { Medium } from "../../core/journal/medium/medium";
+import { completeFormat, Remains } from "../../core/journal/boot/remains.ts";
+import { Medium } from "../../core/journal/medium/medium.ts";
 import {
 	FOREIGN_IDENTITY,
 	isFromAnotherVersion,
@@ -9,11 +9,11 @@ import {
 	statusName,
 	UNFORMATTED,
 	UNKNOWN_FORMAT,
-} from "../../core/journal/status";
-import { RETURNED, SUPERBLOCK_BYTES, Superblock } from "../../core/journal/superblock";
-import type { Limits } from "../../core/limits";
-import type { Flash } from "../../core/ports";
-import type { Settings } from "./settings";
+} from "../../core/journal/status.ts";
+import { RETURNED, SUPERBLOCK_BYTES, Superblock } from "../../core/journal/superblock.ts";
+import type { Limits } from "../../core/limits.ts";
+import type { Flash } from "../../core/ports.ts";
+import type { Settings } from "./settings.ts";
 
 /** Follows the better way out in an error. */
 export const WIPING =

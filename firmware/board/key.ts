@@ -1,10 +1,10 @@
 /** The cluster's key, as a person gives it to a board on the console. */
-import { crc32c } from "../../core/bytes";
-import { Medium } from "../../core/journal/medium/medium";
-import { changeSecrets, keyFileVersion, readSecrets, SECRET_BYTES, type Secret } from "../../core/journal/secret";
-import type { Flash } from "../../core/ports";
-import { journalOwner } from "./journal-owner";
-import { fromHex } from "./text";
+import { crc32c } from "../../core/bytes.ts";
+import { Medium } from "../../core/journal/medium/medium.ts";
+import { changeSecrets, keyFileVersion, readSecrets, SECRET_BYTES, type Secret } from "../../core/journal/secret.ts";
+import type { Flash } from "../../core/ports.ts";
+import { journalOwner } from "./journal-owner.ts";
+import { fromHex } from "./text.ts";
 
 /** Room to read a record of keys back. */
 const SCRATCH_BYTES = 128;

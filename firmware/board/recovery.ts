@@ -6,19 +6,19 @@
  *   that snapshot, and parts of either member       the new member    the next boot finishes the recovery
  *   the new member                                  nothing           the new member goes on
  */
-import { NOBODY, ROLE_NONE } from "../../core/configuration";
-import type { Identity } from "../../core/journal/identity";
-import { statusName } from "../../core/journal/status";
-import type { Limits } from "../../core/limits";
-import type { Flash } from "../../core/ports";
-import type { Member } from "../../core/replica/member";
-import { finishRecovery, preparingRecovery, readingSurvivor } from "../../core/replica/recover";
-import type { Replica } from "../../core/replica/replica";
-import { between, type Slices } from "../../core/slices";
-import { heardLine } from "./heard";
-import { formatCluster } from "./identity";
-import { checkJournalVersion } from "./journal-owner";
-import type { Settings } from "./settings";
+import { NOBODY, ROLE_NONE } from "../../core/configuration.ts";
+import type { Identity } from "../../core/journal/identity.ts";
+import { statusName } from "../../core/journal/status.ts";
+import type { Limits } from "../../core/limits.ts";
+import type { Flash } from "../../core/ports.ts";
+import type { Member } from "../../core/replica/member.ts";
+import { finishRecovery, preparingRecovery, readingSurvivor } from "../../core/replica/recover.ts";
+import type { Replica } from "../../core/replica/replica.ts";
+import { between, type Slices } from "../../core/slices.ts";
+import { heardLine } from "./heard.ts";
+import { formatCluster } from "./identity.ts";
+import { checkJournalVersion } from "./journal-owner.ts";
+import type { Settings } from "./settings.ts";
 
 /** @returns why this board must not be recovered by force, or "" */
 export function objectionTo(member: Member | null): string {

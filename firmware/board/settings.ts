@@ -2,9 +2,9 @@
  * The settings that a board keeps outside its journal: the Wi-Fi network, and the bond between the journal's identity
  * and this board. A copied flash image does not carry the bond with it.
  */
-import type { Identity } from "../../core/journal/identity";
-import { DEFAULT_PORT, formatCluster, parseJoiner } from "./identity";
-import { byteLength } from "./text";
+import type { Identity } from "../../core/journal/identity.ts";
+import { DEFAULT_PORT, formatCluster, parseJoiner } from "./identity.ts";
+import { byteLength } from "./text.ts";
 
 /** Stores texts by key. A key without a text gives "". Keys have at most 15 characters (ESP-IDF, NVS). */
 export interface TextStore {

@@ -8,16 +8,16 @@
  * The node does not know of the second path. A frame from a member's MAC address seems to come from the IP address that
  * the node has for that member. So a board needs no address of its own, and no frame can teach the node a wrong one.
  */
-import { NOBODY, slotsFor } from "../../core/configuration";
-import type { Limits } from "../../core/limits";
-import type { Member } from "../../core/replica/member";
-import type { Replica } from "../../core/replica/replica";
-import { NOT_FOR_NODE } from "../../core/secure/network";
-import { BODY_OFFSET, CLIENT_ID, RECEIVER_AT, SENDER_AT } from "../../core/wire/frame";
+import { NOBODY, slotsFor } from "../../core/configuration.ts";
+import type { Limits } from "../../core/limits.ts";
+import type { Member } from "../../core/replica/member.ts";
+import type { Replica } from "../../core/replica/replica.ts";
+import { NOT_FOR_NODE } from "../../core/secure/network.ts";
+import { BODY_OFFSET, CLIENT_ID, RECEIVER_AT, SENDER_AT } from "../../core/wire/frame.ts";
 import { datagramSend, espNowOpen, espNowReceive, milliseconds, radioChannel } from "../../platform/moddable/natives";
-import { DeviceNetwork } from "../../platform/moddable/network";
-import { ANSWER, OFFER, PROBE, ROUND_MS, SparePeers, TAKEN } from "./spare-peers";
-import { MAC_BYTES, SpareQueue } from "./spare-queue";
+import { DeviceNetwork } from "../../platform/moddable/network.ts";
+import { ANSWER, OFFER, PROBE, ROUND_MS, SparePeers, TAKEN } from "./spare-peers.ts";
+import { MAC_BYTES, SpareQueue } from "./spare-queue.ts";
 
 /** A heartbeat is late by then. The followers begin to probe their leader, which would clog the radio if the router is dead. */
 const SILENCE_MS = 200;

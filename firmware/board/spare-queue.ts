@@ -2,8 +2,8 @@
  * Sends frames by ESP-NOW, one at a time, because a burst can use up the radio's buffers until Wi-Fi is restarted
  * (espressif/esp-idf#18682). A frame that finds no room, or that the radio refuses, is lost as on any network.
  */
-import { copy, fill } from "../../core/bytes";
-import { CLIENT_ID, RECEIVER_AT } from "../../core/wire/frame";
+import { copy, fill } from "../../core/bytes.ts";
+import { CLIENT_ID, RECEIVER_AT } from "../../core/wire/frame.ts";
 import { espNowQueue, espNowSend, espNowSent, milliseconds } from "../../platform/moddable/natives";
 
 export const MAC_BYTES = 6;

@@ -1,7 +1,7 @@
 /** Sends a board's events to a syslog server: RFC 5424, over UDP (RFC 5426). */
 import { multicastSend } from "../../platform/moddable/natives";
-import { parseEndpoint } from "./identity";
-import { bytesOf } from "./text";
+import { parseEndpoint } from "./identity.ts";
+import { bytesOf } from "./text.ts";
 
 const PORT = 514;
 /** Facility local0, severity notice. */

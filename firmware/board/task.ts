@@ -1,6 +1,6 @@
 /** The long work of a board: a format, a wipe, a recovery by force. It does one such task at a time, a slice in each turn. */
 import Timer from "timer";
-import { Slicer, type Slices } from "../../core/slices";
+import { Slicer, type Slices } from "../../core/slices.ts";
 
 export class Task {
 	private slicer: Slicer<void> | null = null;

@@ -3,15 +3,15 @@
  * boards had no settings. So at each power-on it first gets what a person types on a chip after writing a journal to it.
  */
 import config from "mc/config";
-import type { Identity } from "../../core/journal/identity";
-import { RESET_POWER_ON } from "../../core/text/resets";
-import { DeviceFlash } from "../../platform/moddable/flash";
-import { DeviceTextStore } from "../../platform/moddable/settings-store";
+import type { Identity } from "../../core/journal/identity.ts";
+import { RESET_POWER_ON } from "../../core/text/resets.ts";
+import { DeviceFlash } from "../../platform/moddable/flash.ts";
+import { DeviceTextStore } from "../../platform/moddable/settings-store.ts";
 import { address } from "../../platform/qemu/board";
-import { boot, type Guest } from "../../platform/qemu/device/loop";
-import { resetReason } from "../../platform/qemu/device/natives";
-import { journalOwner } from "../board/journal-owner";
-import { NEW_BOARD, Settings } from "../board/settings";
+import { boot, type Guest } from "../../platform/qemu/device/loop.ts";
+import { resetReason } from "../../platform/qemu/device/natives.ts";
+import { journalOwner } from "../board/journal-owner.ts";
+import { NEW_BOARD, Settings } from "../board/settings.ts";
 
 /** The switch's router takes any name. */
 const SSID = "balsa";

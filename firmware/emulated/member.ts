@@ -1,10 +1,10 @@
 /** The first module of an emulated member with a program. */
-import { type ClusterOptions, checkClusterOptions } from "../../application/options";
-import { say } from "../../platform/qemu/application/wiring";
-import Timer from "../../platform/qemu/device/timer";
+import { type ClusterOptions, checkClusterOptions } from "../../application/options.ts";
+import { say } from "../../platform/qemu/application/wiring.ts";
+import Timer from "../../platform/qemu/device/timer.ts";
 import ChipCluster from "./balsa.js";
-import { bootMember } from "./boot";
-import { Program } from "./program";
+import { bootMember } from "./boot.ts";
+import { Program } from "./program.ts";
 
 /** A program may wait for something before it makes its `Cluster`. After this time the console says what is missing. */
 const CLUSTER_MS = 3000;

@@ -1,16 +1,16 @@
 /** Gives a user's program its modules and simulated hardware, and lets the chip's firmware start it. */
-import type { Cluster } from "../../application/cluster";
-import { alarm } from "../../application/problems/recipes";
-import { ClusterError } from "../../application/runtime/errors";
+import type { Cluster } from "../../application/cluster.ts";
+import { alarm } from "../../application/problems/recipes.ts";
+import { ClusterError } from "../../application/runtime/errors.ts";
 import { seedRandom } from "../../platform/qemu/application/natives";
 import program from "../../platform/qemu/application/program";
-import { connectWiring, say, wiring } from "../../platform/qemu/application/wiring";
+import { connectWiring, say, wiring } from "../../platform/qemu/application/wiring.ts";
 import { print } from "../../platform/qemu/board";
-import type { Guest } from "../../platform/qemu/device/loop";
-import { provided } from "../../platform/simulated/provided";
+import type { Guest } from "../../platform/qemu/device/loop.ts";
+import { provided } from "../../platform/simulated/provided.ts";
 import { sendAlerts } from "../application/alerts.js";
 import "../application/built-ins.js";
-import { servePage } from "../application/page";
+import { servePage } from "../application/page.ts";
 import * as recipes from "../application/recipes.js";
 import start from "../application/start.js";
 

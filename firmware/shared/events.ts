@@ -1,6 +1,6 @@
 /** Prints what happens in a node, one sentence an event, for people who read the console. */
-import type { Trace } from "../../core/ports";
-import { eventText } from "../../core/text/event-text";
+import type { Trace } from "../../core/ports.ts";
+import { eventText } from "../../core/text/event-text.ts";
 
 /** Events are rare: elections, snapshots, faults. Steady state prints nothing, and so allocates nothing. */
 export class ConsoleTrace implements Trace {

@@ -4,8 +4,8 @@
  * page shows it, and the step is planned again.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Configuration, isVoting, ROLE_NONE } from "../../core/configuration";
-import { differences } from "../../core/raft/data/change";
+import { type Configuration, isVoting, ROLE_NONE } from "../../core/configuration.ts";
+import { differences } from "../../core/raft/data/change.ts";
 import {
 	BAD_CONFIGURATION,
 	CHANGE_UNDER_WAY,
@@ -16,8 +16,8 @@ import {
 	OUTCOME_UNKNOWN,
 	QUORUM_AT_RISK,
 	UNREACHABLE,
-} from "../../core/reasons";
-import type { BalsaClient } from "../../platform/node/client/client";
+} from "../../core/reasons.ts";
+import type { BalsaClient } from "../../platform/node/client/client.ts";
 import {
 	type Incarnation,
 	incarnationName,
@@ -27,9 +27,9 @@ import {
 	type Newcomer,
 	type Place,
 	votingRole,
-} from "../../platform/node/client/membership";
-import { CommandFailure, EXIT_UNKNOWN, explanationOf, failureOf, refused } from "../terminal/exit";
-import { setNumbers } from "./timeouts";
+} from "../../platform/node/client/membership.ts";
+import { CommandFailure, EXIT_UNKNOWN, explanationOf, failureOf, refused } from "../terminal/exit.ts";
+import { setNumbers } from "./timeouts.ts";
 
 export interface AdministrationOptions {
 	/** Time limit of a command, from its first request to its end. */

@@ -1,10 +1,10 @@
 /** What the commands do about a cluster that is below the base level or the highest level (core/level.ts). */
-import { BASE_LEVEL, HIGHEST_LEVEL } from "../../core/level";
-import type { Peer } from "../../platform/node/client/answers";
-import type { BalsaClient } from "../../platform/node/client/client";
-import type { Membership } from "../../platform/node/client/membership";
-import { CommandFailure } from "../terminal/exit";
-import { Administration } from "./administration";
+import { BASE_LEVEL, HIGHEST_LEVEL } from "../../core/level.ts";
+import type { Peer } from "../../platform/node/client/answers.ts";
+import type { BalsaClient } from "../../platform/node/client/client.ts";
+import type { Membership } from "../../platform/node/client/membership.ts";
+import { CommandFailure } from "../terminal/exit.ts";
+import { Administration } from "./administration.ts";
 
 const INCOMPLETE =
 	"The update is not complete: start and update each member, or remove one that is dead (docs/update.md)";

@@ -1,5 +1,5 @@
 /** The datagrams that a node has dropped, by reason. */
-import { STATUS_TABLE } from "../../platform/node/client/status-columns";
+import { STATUS_TABLE } from "../../platform/node/client/status-columns.ts";
 
 /**
  * @returns each reason with its count since boot. A status has no column for the last one (core/wire/status.ts), and an

@@ -1,14 +1,14 @@
 /** Finds what has happened in a cluster: each member's ring of events, and what only an observer sees. */
 
-import * as EVENTS from "../../core/events";
-import { STARTING } from "../../core/journal/status";
-import { SLOT_COLUMNS } from "../../core/replica/recorder";
-import { eventText } from "../../core/text/event-text";
-import { RESETS } from "../../core/text/resets";
-import { METRIC_RESET_REASON, RING_EVENTS } from "../../core/wire/records";
-import type { BalsaClient, Status } from "../../platform/node/client/client";
-import type { Ring } from "../../platform/node/client/records";
-import { type Asked, problemsOf } from "./status-problems";
+import * as EVENTS from "../../core/events.ts";
+import { STARTING } from "../../core/journal/status.ts";
+import { SLOT_COLUMNS } from "../../core/replica/recorder.ts";
+import { eventText } from "../../core/text/event-text.ts";
+import { RESETS } from "../../core/text/resets.ts";
+import { METRIC_RESET_REASON, RING_EVENTS } from "../../core/wire/records.ts";
+import type { BalsaClient, Status } from "../../platform/node/client/client.ts";
+import type { Ring } from "../../platform/node/client/records.ts";
+import { type Asked, problemsOf } from "./status-problems.ts";
 
 export interface ClusterEvent {
 	/** Milliseconds since 1970. */

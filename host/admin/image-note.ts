@@ -1,7 +1,7 @@
 /** Notices boards with different firmware, such as a spare board that has waited in a drawer with an older program. */
-import { UPDATE_LOOK } from "../../core/wire/client-messages";
-import type { BalsaClient } from "../../platform/node/client/client";
-import { imageName } from "./update/image";
+import { UPDATE_LOOK } from "../../core/wire/client-messages.ts";
+import type { BalsaClient } from "../../platform/node/client/client.ts";
+import { imageName } from "./update/image.ts";
 
 /** A member that is silent, refuses the question or has no image is left out. @returns one line, or none */
 export async function imageNotes(client: BalsaClient, ids: readonly number[], timeoutMs: number): Promise<string[]> {

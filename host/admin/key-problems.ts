@@ -1,7 +1,7 @@
 /** Finds members that have only the old key while a rotation is under way. They drop all that the leader sends. */
-import { isVoting } from "../../core/configuration";
-import { LEADER } from "../../core/raft/data/role";
-import type { Peer, Status } from "../../platform/node/client/client";
+import { isVoting } from "../../core/configuration.ts";
+import { LEADER } from "../../core/raft/data/role.ts";
+import type { Peer, Status } from "../../platform/node/client/client.ts";
 
 /** What helps such a member. */
 export const GIVE_NEW_KEY =

@@ -1,10 +1,10 @@
 /** The members as a table for people, and as JSON. */
-import { isVoting, ROLE_NONE } from "../../core/configuration";
-import { type MemberRow, type Membership, memberRoleName } from "../../platform/node/client/membership";
-import { addressName } from "../../platform/node/drivers/network";
-import { sharedNumbers } from "./backup/file";
-import { table } from "./status-table";
-import { TIMEOUTS } from "./timeouts";
+import { isVoting, ROLE_NONE } from "../../core/configuration.ts";
+import { type MemberRow, type Membership, memberRoleName } from "../../platform/node/client/membership.ts";
+import { addressName } from "../../platform/node/drivers/network.ts";
+import { sharedNumbers } from "./backup/file.ts";
+import { table } from "./status-table.ts";
+import { TIMEOUTS } from "./timeouts.ts";
 
 /** The stage of a member: for example a learner that catches up. */
 function stageOf(membership: Membership, row: MemberRow): string {

@@ -2,8 +2,8 @@
  * What a leader knows about the paths to its peers, as text. A small MTU shows as a peer that answers but takes no
  * entries.
  */
-import { ENTRIES_BYTES_MAX } from "../../core/raft/data/paths";
-import type { Peer, StatusAnswer } from "../../platform/node/client/client";
+import { ENTRIES_BYTES_MAX } from "../../core/raft/data/paths.ts";
+import type { Peer, StatusAnswer } from "../../platform/node/client/client.ts";
 
 /** A single answered heartbeat while entries got no answer may be chance. */
 const UNANSWERED = 2;

@@ -1,10 +1,10 @@
 /** Asks members for the problems of their programs, and words the answers as problems. */
-import { RECENT_FAILURE_MS } from "../../core/wire/problems";
-import type { BalsaClient } from "../../platform/node/client/client";
-import { readProblems } from "../../platform/node/client/problems";
-import { type ProgramFailure, readProgramFailure } from "../../platform/node/client/records";
-import type { Diagnosis } from "./status-problems";
-import { oneLine, workProblems } from "./work-problems";
+import { RECENT_FAILURE_MS } from "../../core/wire/problems.ts";
+import type { BalsaClient } from "../../platform/node/client/client.ts";
+import { readProblems } from "../../platform/node/client/problems.ts";
+import { type ProgramFailure, readProgramFailure } from "../../platform/node/client/records.ts";
+import type { Diagnosis } from "./status-problems.ts";
+import { oneLine, workProblems } from "./work-problems.ts";
 
 const ADVICE = "Correct the program, and send it with `balsa update` (docs/debugging.md)";
 

@@ -1,6 +1,6 @@
 /** Says whether the boards reach each other without the router, from their metrics. */
-import { METRIC_SPARE_CHANNEL, METRIC_SPARE_REACHES } from "../../core/wire/records";
-import type { Diagnosis } from "./status-problems";
+import { METRIC_SPARE_CHANNEL, METRIC_SPARE_REACHES } from "../../core/wire/records.ts";
+import type { Diagnosis } from "./status-problems.ts";
 
 /** The spare path of one member. */
 export interface SpareReport {

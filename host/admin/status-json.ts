@@ -1,15 +1,15 @@
 /**
  * The content of `balsa status --json` for a member: the numbers that the node sends, with a name next to each code.
  */
-import { statusName } from "../../core/journal/status";
-import { PROBE, REPLICATE, SNAPSHOT } from "../../core/raft/data/progress";
-import { reasonName } from "../../core/reasons";
-import { stepDownText } from "../../core/text/event-text";
-import { roleName } from "../../core/wire/status";
-import type { Peer, Status, StatusAnswer } from "../../platform/node/client/client";
-import { memberRoleName } from "../../platform/node/client/membership";
-import type { Endpoint } from "../../platform/node/drivers/network";
-import type { Diagnosis } from "./status-problems";
+import { statusName } from "../../core/journal/status.ts";
+import { PROBE, REPLICATE, SNAPSHOT } from "../../core/raft/data/progress.ts";
+import { reasonName } from "../../core/reasons.ts";
+import { stepDownText } from "../../core/text/event-text.ts";
+import { roleName } from "../../core/wire/status.ts";
+import type { Peer, Status, StatusAnswer } from "../../platform/node/client/client.ts";
+import { memberRoleName } from "../../platform/node/client/membership.ts";
+import type { Endpoint } from "../../platform/node/drivers/network.ts";
+import type { Diagnosis } from "./status-problems.ts";
 
 const PEER_STATES: { readonly [state: number]: string } = Object.freeze({
 	[PROBE]: "probe",

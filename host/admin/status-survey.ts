@@ -1,22 +1,29 @@
 /** Asks all members of a cluster for their statuses, also those that the command line does not name. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { askNode } from "../../core/client/node-calls";
-import { READY } from "../../core/journal/status";
-import { LEADER } from "../../core/raft/data/role";
-import { DONE } from "../../core/reasons";
-import { MEMBERS_OF_ANY, OPERATION_MEMBERS } from "../../core/wire/client-messages";
-import { METRIC_STORE_FULL } from "../../core/wire/records";
-import { membersOf } from "../../platform/node/client/answers";
-import type { BalsaClient, Peer, StatusAnswer } from "../../platform/node/client/client";
-import type { Verb } from "../../platform/node/client/connection";
-import type { Endpoint } from "../../platform/node/drivers/network";
-import { statusAt } from "../connect/identify";
-import type { Target } from "../connect/target";
-import { leaderOf, pathNotes, takesNothing } from "./path-notes";
-import { askPrograms } from "./program-problems";
-import { type SpareReports, spareProblems, spareReportOf } from "./spare-report";
-import { type Asked, type Diagnosis, HEARD_MS, problemsOf, silenceProblems, waitingProblems } from "./status-problems";
-import { witnessStatus } from "./witness-status";
+import { askNode } from "../../core/client/node-calls.ts";
+import { READY } from "../../core/journal/status.ts";
+import { LEADER } from "../../core/raft/data/role.ts";
+import { DONE } from "../../core/reasons.ts";
+import { MEMBERS_OF_ANY, OPERATION_MEMBERS } from "../../core/wire/client-messages.ts";
+import { METRIC_STORE_FULL } from "../../core/wire/records.ts";
+import { membersOf } from "../../platform/node/client/answers.ts";
+import type { BalsaClient, Peer, StatusAnswer } from "../../platform/node/client/client.ts";
+import type { Verb } from "../../platform/node/client/connection.ts";
+import type { Endpoint } from "../../platform/node/drivers/network.ts";
+import { statusAt } from "../connect/identify.ts";
+import type { Target } from "../connect/target.ts";
+import { leaderOf, pathNotes, takesNothing } from "./path-notes.ts";
+import { askPrograms } from "./program-problems.ts";
+import { type SpareReports, spareProblems, spareReportOf } from "./spare-report.ts";
+import {
+	type Asked,
+	type Diagnosis,
+	HEARD_MS,
+	problemsOf,
+	silenceProblems,
+	waitingProblems,
+} from "./status-problems.ts";
+import { witnessStatus } from "./witness-status.ts";
 
 /** Time limit for a question to a node that does not run. */
 const SILENT_MS = 1000;

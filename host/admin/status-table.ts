@@ -1,10 +1,10 @@
 /** The members' statuses as a table. */
-import { ROLE_LEARNER, ROLE_NONE } from "../../core/configuration";
-import { statusName } from "../../core/journal/status";
-import { FOLLOWER } from "../../core/raft/data/role";
-import { AMNESIA_ROLE, roleName, WORN_OUT } from "../../core/wire/status";
-import type { Status } from "../../platform/node/client/client";
-import { hex32 } from "../../platform/node/drivers/cluster-id";
+import { ROLE_LEARNER, ROLE_NONE } from "../../core/configuration.ts";
+import { statusName } from "../../core/journal/status.ts";
+import { FOLLOWER } from "../../core/raft/data/role.ts";
+import { AMNESIA_ROLE, roleName, WORN_OUT } from "../../core/wire/status.ts";
+import type { Status } from "../../platform/node/client/client.ts";
+import { hex32 } from "../../platform/node/drivers/cluster-id.ts";
 
 /**
  * @returns the node's role; for a follower also that it does not vote; for a leader also that no other node stores what

@@ -1,7 +1,7 @@
 /** The heartbeat and the election timeouts of a cluster, by the name that `--timeouts` takes. */
 import { Option } from "commander";
-import { Configuration, ROLE_VOTER } from "../../core/configuration";
-import { refused } from "../terminal/exit";
+import { Configuration, ROLE_VOTER } from "../../core/configuration.ts";
+import { refused } from "../terminal/exit.ts";
 
 const { electionMsMax, electionMsMin, heartbeatMs } = new Configuration(1);
 

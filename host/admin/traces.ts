@@ -2,9 +2,9 @@
  * The ways of the latest writes, put together from the members' rings. The leader knows a write's request id and its
  * entry, and each member knows when it wrote that entry. So no datagram between members grows for it.
  */
-import { RING_ANSWERS, RING_WRITES } from "../../core/wire/records";
-import type { BalsaClient } from "../../platform/node/client/client";
-import type { Ring } from "../../platform/node/client/records";
+import { RING_ANSWERS, RING_WRITES } from "../../core/wire/records.ts";
+import type { BalsaClient } from "../../platform/node/client/client.ts";
+import type { Ring } from "../../platform/node/client/records.ts";
 
 /** Work of one member. Times are milliseconds since 1970, by this machine's clock. */
 interface Span {

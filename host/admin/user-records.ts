@@ -1,9 +1,9 @@
 /** The records of clients with keys of their own, as `balsa user` and `balsa adopt --client` read and write them. */
-import { MAY_ADMINISTER, PREFIX_AT, PREFIX_LENGTH_AT, SALT_AT, SALT_BYTES } from "../../core/replica/kv/users";
-import { USERS_BEGIN } from "../../core/user-keys";
-import type { BalsaClient } from "../../platform/node/client/client";
-import { refused } from "../terminal/exit";
-import { isRecord, readUsers } from "./backup/users";
+import { MAY_ADMINISTER, PREFIX_AT, PREFIX_LENGTH_AT, SALT_AT, SALT_BYTES } from "../../core/replica/kv/users.ts";
+import { USERS_BEGIN } from "../../core/user-keys.ts";
+import type { BalsaClient } from "../../platform/node/client/client.ts";
+import { refused } from "../terminal/exit.ts";
+import { isRecord, readUsers } from "./backup/users.ts";
 
 export interface User {
 	readonly id: number;

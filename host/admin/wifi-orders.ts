@@ -1,12 +1,12 @@
 /** The orders that change a member's second Wi-Fi network (firmware/board/networks.ts). */
 import { randomInt } from "node:crypto";
-import type { Secret } from "../../core/journal/secret";
-import { sealNote } from "../../core/secure/sealed-note";
-import { OPERATION_WIFI } from "../../core/wire/client-messages";
-import { checkedWords } from "../../firmware/board/serial/checked-line";
-import { WIFI_PURPOSE } from "../../firmware/board/settings";
-import type { BalsaClient } from "../../platform/node/client/client";
-import { NODE_CIPHER } from "../../platform/node/drivers/cipher";
+import type { Secret } from "../../core/journal/secret.ts";
+import { sealNote } from "../../core/secure/sealed-note.ts";
+import { OPERATION_WIFI } from "../../core/wire/client-messages.ts";
+import { checkedWords } from "../../firmware/board/serial/checked-line.ts";
+import { WIFI_PURPOSE } from "../../firmware/board/settings.ts";
+import type { BalsaClient } from "../../platform/node/client/client.ts";
+import { NODE_CIPHER } from "../../platform/node/drivers/cipher.ts";
 
 /** @param words a name and a password to add that network, or only a name to remove it */
 export function sealOrder(secret: Secret, ...words: string[]): Uint8Array {

@@ -2,10 +2,10 @@
  * A witness has no store, so it knows no client keys, and answers only the cluster key. For a command with a client key,
  * the leader's table of peers says whether the witness lives.
  */
-import { Configuration, isWitness } from "../../core/configuration";
-import { READY } from "../../core/journal/status";
-import { FOLLOWER } from "../../core/raft/data/role";
-import type { Peer, Status } from "../../platform/node/client/client";
+import { Configuration, isWitness } from "../../core/configuration.ts";
+import { READY } from "../../core/journal/status.ts";
+import { FOLLOWER } from "../../core/raft/data/role.ts";
+import type { Peer, Status } from "../../platform/node/client/client.ts";
 
 /** A leader that has not heard a member for an election timeout counts it as lost. */
 const SILENT_MS_MAX = new Configuration(1).electionMsMax;

@@ -1,7 +1,7 @@
 /** Words what the members' programs report about their work: alarms, jobs, queues and writes. */
-import { ENDLESS_REST, type Finding, type ListedCode } from "../../core/wire/problems";
-import { inert } from "../../firmware/board/text";
-import type { Diagnosis } from "./status-problems";
+import { ENDLESS_REST, type Finding, type ListedCode } from "../../core/wire/problems.ts";
+import { inert } from "../../firmware/board/text.ts";
+import type { Diagnosis } from "./status-problems.ts";
 
 /** @returns the text in one line that cannot steer a terminal */
 export function oneLine(text: string): string {

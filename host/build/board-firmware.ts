@@ -1,14 +1,14 @@
 /** Builds the firmware of the emulated board: `npm run build`. */
 import { readFileSync } from "node:fs";
 import { join, relative } from "node:path";
-import { ROOT } from "../paths";
-import { npmCommand } from "../terminal/npm-command";
-import { type BoardProfile, boardProfileOption, INTERPRETER_HELP, type LocalProfile } from "./board-options";
-import { onDevice } from "./emulated/device";
-import { keptImage } from "./emulated/kept-image";
-import { readManifest } from "./moddable/manifest";
-import { OUTPUTS } from "./toolchain/engine";
-import { type EngineMemory, storeMemory } from "./toolchain/memory";
+import { ROOT } from "../paths.ts";
+import { npmCommand } from "../terminal/npm-command.ts";
+import { type BoardProfile, boardProfileOption, INTERPRETER_HELP, type LocalProfile } from "./board-options.ts";
+import { onDevice } from "./emulated/device.ts";
+import { keptImage } from "./emulated/kept-image.ts";
+import { readManifest } from "./moddable/manifest.ts";
+import { OUTPUTS } from "./toolchain/engine.ts";
+import { type EngineMemory, storeMemory } from "./toolchain/memory.ts";
 
 export interface FirmwareOptions {
 	/** The cluster has a secret key. That only gives the file another name. */
@@ -46,7 +46,7 @@ export async function buildFirmware(report: (line: string) => void, options: Fir
 	const path = join(OUTPUTS.board, `${build.name}.elf`);
 	const line = await keptImage(path, { ...build, source: readFileSync(join(ROOT, entry), "utf8") }, async () => {
 		// Loading the compilers takes half a second, which a kept image saves.
-		const { buildBoard } = await import("./emulated/build");
+		const { buildBoard } = await import("./emulated/build.ts");
 		const { bytecodeBytes, flashBytes, preloadBytes, ramBytes, natives } = await buildBoard({
 			...build,
 			...onDevice(),

@@ -2,13 +2,13 @@
 import { existsSync, readFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import type { BuildOptions, OnLoadResult, Plugin } from "esbuild";
-import * as recipes from "../../application/recipes/all";
-import { ANY_CHIP, CHIP_MODELS } from "../../platform/simulated/chips";
-import { provided } from "../../platform/simulated/provided";
-import { ROOT } from "../paths";
-import { readModule } from "../system/text-file";
-import { type Drivers, driversOf, isDriver, needsC, notSimulated } from "./drivers";
-import { targetIn } from "./project";
+import * as recipes from "../../application/recipes/all.ts";
+import { ANY_CHIP, CHIP_MODELS } from "../../platform/simulated/chips.ts";
+import { provided } from "../../platform/simulated/provided.ts";
+import { ROOT } from "../paths.ts";
+import { readModule } from "../system/text-file.ts";
+import { type Drivers, driversOf, isDriver, needsC, notSimulated } from "./drivers.ts";
+import { targetIn } from "./project.ts";
 
 /** By name of a module that the host provides: the names of its exports. */
 export type Exported = Readonly<Record<string, readonly string[]>>;
@@ -84,7 +84,7 @@ function providing(exported: Exported, hardware: string, mainFile: string): Plug
 				if (path === JOB_PINS) return { ...simulated("job-pins"), sideEffects: true };
 				if (path === DEVICES) return { namespace: "devices", path };
 				if (dirname(importer) === hardware)
-					return path === "./wiring" ? { namespace, path, sideEffects: false } : simulated(path);
+					return path === "./wiring" ? { namespace, path, sideEffects: false } : simulated(basename(path, ".ts"));
 				if (Object.hasOwn(exported, path)) return { namespace, path };
 				// The project's own time.js comes first, as it does in a manifest.
 				const isOwn = [".js", ".ts"].some((suffix) => existsSync(join(folder, path + suffix)));

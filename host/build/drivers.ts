@@ -1,10 +1,10 @@
 /** Finds the drivers that a project's manifest takes from the user's Moddable SDK, so that they run without a chip too. */
 import { existsSync, realpathSync } from "node:fs";
 import { basename, dirname, normalize, resolve } from "node:path";
-import { Refusal } from "../../platform/node/refusal";
-import { readModule } from "../system/text-file";
-import { findSdk, whereSought } from "./moddable/installed";
-import { isBalsas, type Locator, type Manifest, type Part, readManifest } from "./moddable/manifest";
+import { Refusal } from "../../platform/node/refusal.ts";
+import { readModule } from "../system/text-file.ts";
+import { findSdk, whereSought } from "./moddable/installed.ts";
+import { isBalsas, type Locator, type Manifest, type Part, readManifest } from "./moddable/manifest.ts";
 
 const SDK = "$(MODDABLE)";
 /** What mcconfig and the SDK's manifest_base.json define. The SDK keeps its name until a path is known to be a driver's. */

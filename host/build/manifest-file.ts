@@ -1,10 +1,10 @@
 /** The one reader of a manifest's file. It refuses what mcconfig cannot read, so a test fails where a build would. */
 import { statSync } from "node:fs";
 import { join } from "node:path";
-import { readLimited } from "../../platform/node/files/limited-file";
-import { utf8Text } from "../../platform/node/files/utf8";
-import { Refusal } from "../../platform/node/refusal";
-import { JSON_BYTES_MAX } from "../system/text-file";
+import { readLimited } from "../../platform/node/files/limited-file.ts";
+import { utf8Text } from "../../platform/node/files/utf8.ts";
+import { Refusal } from "../../platform/node/refusal.ts";
+import { JSON_BYTES_MAX } from "../system/text-file.ts";
 
 const SIZES = ["initial", "incremental", "stack", "nativeStack"];
 

@@ -2,7 +2,7 @@
 import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { ROOT } from "../paths";
+import { ROOT } from "../paths.ts";
 
 export const SITE_FOLDER = join(ROOT, "build", "site");
 /** The compressed page of the boards, as an array in C. manifest-page.json names it too. */

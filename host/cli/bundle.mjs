@@ -89,7 +89,7 @@ async function make() {
 		name: "apart",
 		setup(builder) {
 			for (const name of Object.keys(APART))
-				builder.onResolve({ filter: new RegExp(`/${name}$`) }, ({ kind }) =>
+				builder.onResolve({ filter: new RegExp(`/${name}\\.ts$`) }, ({ kind }) =>
 					kind === "dynamic-import" ? { path: `./${name}.cjs`, external: true } : undefined,
 				);
 		},
@@ -97,6 +97,8 @@ async function make() {
 	const { metafile, outputFiles } = await build({
 		entryPoints: { command: MAIN, ...APART },
 		external: NOT_BUNDLED,
+		// A bundler cannot follow the imports of that package's main file.
+		alias: { "jsonc-parser": "jsonc-parser/lib/esm/main.js" },
 		absWorkingDir: ROOT,
 		outdir: FOLDER,
 		outExtension: { ".js": ".cjs" },

@@ -1,15 +1,15 @@
 /** The commands node and net, for the boards and cables of the local cluster. */
 import { resolve } from "node:path";
 import { Argument, type Command, InvalidArgumentError } from "commander";
-import { control } from "../connect/control";
-import { MILLIVOLTS_MAX, PINS } from "../emulator/flash-file";
-import type { ControlRequest } from "../emulator/requests";
-import type { RouterOptions } from "../emulator/switch/routers";
-import { usage } from "../terminal/exit";
-import { example } from "../terminal/help";
-import type { Output } from "../terminal/output";
-import { integer, memberId } from "../terminal/parse";
-import { printFrames } from "./print-frames";
+import { control } from "../connect/control.ts";
+import { MILLIVOLTS_MAX, PINS } from "../emulator/flash-file.ts";
+import type { ControlRequest } from "../emulator/requests.ts";
+import type { RouterOptions } from "../emulator/switch/routers.ts";
+import { usage } from "../terminal/exit.ts";
+import { example } from "../terminal/help.ts";
+import type { Output } from "../terminal/output.ts";
+import { integer, memberId } from "../terminal/parse.ts";
+import { printFrames } from "./print-frames.ts";
 
 const percent = integer(0, 100);
 const milliseconds = integer(0, 60_000);

@@ -1,7 +1,7 @@
 /** The command completion: scripts for shells, made from the commands and options that there are. */
 import { Argument, type Command } from "commander";
-import { example, quoted } from "../terminal/help";
-import type { Output } from "../terminal/output";
+import { example, quoted } from "../terminal/help.ts";
+import type { Output } from "../terminal/output.ts";
 
 interface Word {
 	readonly text: string;

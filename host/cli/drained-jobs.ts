@@ -1,10 +1,10 @@
 /** Follows the jobs of a member that drains (application/job/drain.ts), to say where they have gone. */
 import { setTimeout as pause } from "node:timers/promises";
-import { EXCLUDING, isInQueueOf, isWaiter, leaseIdBound, waiterRange } from "../../core/client/keys";
-import { DONE } from "../../core/reasons";
-import { inert } from "../../firmware/board/text";
-import type { BalsaClient } from "../../platform/node/client/client";
-import { type JobState, readJobs } from "../../platform/node/client/records";
+import { EXCLUDING, isInQueueOf, isWaiter, leaseIdBound, waiterRange } from "../../core/client/keys.ts";
+import { DONE } from "../../core/reasons.ts";
+import { inert } from "../../firmware/board/text.ts";
+import type { BalsaClient } from "../../platform/node/client/client.ts";
+import { type JobState, readJobs } from "../../platform/node/client/records.ts";
 
 const LOOK_MS = 100;
 /** Time limit of one question. */

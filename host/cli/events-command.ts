@@ -1,13 +1,13 @@
 /** The command events: the list that `keepEvents` stores. */
 import type { Command } from "commander";
-import { EVENTS } from "../../application/events/lines";
-import { DONE } from "../../core/reasons";
-import { withPrefix } from "../../platform/node/client/client";
-import { addConnectionOptions, type JsonOptions, withClient } from "../connect/connection";
-import { boardNamesAmong, entitiesAmong } from "../entities/model";
-import { failureOf } from "../terminal/exit";
-import { example } from "../terminal/help";
-import type { Output } from "../terminal/output";
+import { EVENTS } from "../../application/events/lines.ts";
+import { DONE } from "../../core/reasons.ts";
+import { withPrefix } from "../../platform/node/client/client.ts";
+import { addConnectionOptions, type JsonOptions, withClient } from "../connect/connection.ts";
+import { boardNamesAmong, entitiesAmong } from "../entities/model.ts";
+import { failureOf } from "../terminal/exit.ts";
+import { example } from "../terminal/help.ts";
+import type { Output } from "../terminal/output.ts";
 
 const TIMEOUT_MS = 5000;
 
@@ -17,8 +17,8 @@ function timeText(utcMs: number | null): string {
 }
 
 async function events(options: JsonOptions & { entities?: string }, output: Output): Promise<void> {
-	const { entitiesOf } = await import("../entities/entities-file");
-	const { eventLinesAmong, eventsIn } = await import("../entities/events");
+	const { entitiesOf } = await import("../entities/entities-file.ts");
+	const { eventLinesAmong, eventsIn } = await import("../entities/events.ts");
 	const declared = entitiesOf(options, "the events have no names");
 	const { pairs, reason } = await withClient(options, (client) => client.range(...withPrefix(EVENTS)));
 	if (reason !== DONE) throw failureOf(reason);

@@ -3,14 +3,14 @@ import { lookup } from "node:dns/promises";
 import { once } from "node:events";
 import { setFlagsFromString } from "node:v8";
 import { type Command, InvalidArgumentError } from "commander";
-import { type ClientSecret, readClientFile } from "../../platform/node/files/secret-file";
-import { addConnectionOptions, type ConnectionOptions } from "../connect/connection";
-import { awaitTarget, targetOf } from "../connect/target";
-import type { GatewayOptions } from "../gateway/gateway";
-import { hostOf, isLoopback } from "../gateway/json/browsers";
-import { refused, usage } from "../terminal/exit";
-import { example } from "../terminal/help";
-import type { Output } from "../terminal/output";
+import { type ClientSecret, readClientFile } from "../../platform/node/files/secret-file.ts";
+import { addConnectionOptions, type ConnectionOptions } from "../connect/connection.ts";
+import { awaitTarget, targetOf } from "../connect/target.ts";
+import type { GatewayOptions } from "../gateway/gateway.ts";
+import { hostOf, isLoopback } from "../gateway/json/browsers.ts";
+import { refused, usage } from "../terminal/exit.ts";
+import { example } from "../terminal/help.ts";
+import type { Output } from "../terminal/output.ts";
 
 interface GatewayCommandOptions extends ConnectionOptions {
 	keepTrying?: boolean;
@@ -90,7 +90,7 @@ async function run(options: GatewayCommandOptions, output: Output): Promise<void
 	// On a machine with much memory, V8 lets the heap grow to four times what lives in it.
 	setFlagsFromString("--optimize-for-size --heap-growing-percent=25");
 	// gRPC takes longer to load than most commands run.
-	const { Gateway } = await import("../gateway/gateway");
+	const { Gateway } = await import("../gateway/gateway.ts");
 	const gateway = await Gateway.open({
 		cluster,
 		listen,

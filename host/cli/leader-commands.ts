@@ -1,15 +1,15 @@
 /** The commands transfer and drain. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Command } from "commander";
-import { TIMEOUT_MS } from "../../core/client/timing";
-import { DONE, NO_TARGET, OUTCOME_UNKNOWN } from "../../core/reasons";
-import type { BalsaClient, Status } from "../../platform/node/client/client";
-import { addConnectionOptions, type ConnectionOptions, withClient } from "../connect/connection";
-import { type CommandFailure, failureOf } from "../terminal/exit";
-import { example } from "../terminal/help";
-import type { Output } from "../terminal/output";
-import { memberId } from "../terminal/parse";
-import { followJob, runningJobs } from "./drained-jobs";
+import { TIMEOUT_MS } from "../../core/client/timing.ts";
+import { DONE, NO_TARGET, OUTCOME_UNKNOWN } from "../../core/reasons.ts";
+import type { BalsaClient, Status } from "../../platform/node/client/client.ts";
+import { addConnectionOptions, type ConnectionOptions, withClient } from "../connect/connection.ts";
+import { type CommandFailure, failureOf } from "../terminal/exit.ts";
+import { example } from "../terminal/help.ts";
+import type { Output } from "../terminal/output.ts";
+import { memberId } from "../terminal/parse.ts";
+import { followJob, runningJobs } from "./drained-jobs.ts";
 
 /** Pause between two requests for the status of a draining member. */
 const LOOK_MS = 50;

@@ -1,12 +1,12 @@
 /** The command log. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Command } from "commander";
-import { type ClusterEvent, ClusterLog } from "../admin/events";
-import { addConnectionOptions, type JsonOptions, withClient } from "../connect/connection";
-import { example } from "../terminal/help";
-import type { Output } from "../terminal/output";
-import { milliseconds } from "../terminal/parse";
-import { untilEnded, untilRead } from "./keys/watch-command";
+import { type ClusterEvent, ClusterLog } from "../admin/events.ts";
+import { addConnectionOptions, type JsonOptions, withClient } from "../connect/connection.ts";
+import { example } from "../terminal/help.ts";
+import type { Output } from "../terminal/output.ts";
+import { milliseconds } from "../terminal/parse.ts";
+import { untilEnded, untilRead } from "./keys/watch-command.ts";
 
 interface LogOptions extends JsonOptions {
 	follow?: boolean;

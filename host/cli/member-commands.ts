@@ -1,32 +1,39 @@
 /** The command member: changes the members, and the values that all members share. */
 
 import { type Command, InvalidArgumentError, Option } from "commander";
-import { type Configuration, isVoting, PRIORITY_MAX } from "../../core/configuration";
-import { UNREACHABLE } from "../../core/reasons";
-import { mixedLoopback, unusableAddress } from "../../core/text/address-check";
-import type { BalsaClient, Status } from "../../platform/node/client/client";
+import { type Configuration, isVoting, PRIORITY_MAX } from "../../core/configuration.ts";
+import { UNREACHABLE } from "../../core/reasons.ts";
+import { mixedLoopback, unusableAddress } from "../../core/text/address-check.ts";
+import type { BalsaClient, Status } from "../../platform/node/client/client.ts";
 import {
 	type Incarnation,
 	incarnationName,
 	type Membership,
 	type Newcomer,
 	type Place,
-} from "../../platform/node/client/membership";
-import { hasAddress } from "../../platform/node/drivers/names";
-import { addressName, addressNumber } from "../../platform/node/drivers/network";
-import { Administration, type Priority } from "../admin/administration";
-import { SWITCH_OFF } from "../admin/cautions";
-import { GIVE_NEW_KEY, lacksKey } from "../admin/key-problems";
-import { membersJson, memberTable } from "../admin/member-table";
-import { TIMEOUTS, type TimeoutsName, timeoutsOption } from "../admin/timeouts";
-import { addConnectionOptions, type JsonOptions, withClient } from "../connect/connection";
-import { statusAt } from "../connect/identify";
-import { resolveMember, type Target } from "../connect/target";
-import { MEMBER_PORT } from "../emulator/switch/addresses";
-import { failureOf, refused, usage } from "../terminal/exit";
-import { example } from "../terminal/help";
-import type { Output } from "../terminal/output";
-import { integer, type MemberAddress, type MemberName, memberAddress, memberId, memberName } from "../terminal/parse";
+} from "../../platform/node/client/membership.ts";
+import { hasAddress } from "../../platform/node/drivers/names.ts";
+import { addressName, addressNumber } from "../../platform/node/drivers/network.ts";
+import { Administration, type Priority } from "../admin/administration.ts";
+import { SWITCH_OFF } from "../admin/cautions.ts";
+import { GIVE_NEW_KEY, lacksKey } from "../admin/key-problems.ts";
+import { membersJson, memberTable } from "../admin/member-table.ts";
+import { TIMEOUTS, type TimeoutsName, timeoutsOption } from "../admin/timeouts.ts";
+import { addConnectionOptions, type JsonOptions, withClient } from "../connect/connection.ts";
+import { statusAt } from "../connect/identify.ts";
+import { resolveMember, type Target } from "../connect/target.ts";
+import { MEMBER_PORT } from "../emulator/switch/addresses.ts";
+import { failureOf, refused, usage } from "../terminal/exit.ts";
+import { example } from "../terminal/help.ts";
+import type { Output } from "../terminal/output.ts";
+import {
+	integer,
+	type MemberAddress,
+	type MemberName,
+	memberAddress,
+	memberId,
+	memberName,
+} from "../terminal/parse.ts";
 
 interface NewcomerOptions extends JsonOptions {
 	/** Where the new node listens. The `id` in it is ignored. */

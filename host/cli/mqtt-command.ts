@@ -1,17 +1,17 @@
 /** The command mqtt: a bridge to an MQTT broker and to Home Assistant. */
 import { X509Certificate } from "node:crypto";
 import { type Command, InvalidArgumentError } from "commander";
-import { isSensor } from "../../application/page/entity";
-import { type ClusterId, clusterIdText } from "../../platform/node/drivers/cluster-id";
-import { addConnectionOptions, type ConnectionOptions, withAwaitedClient } from "../connect/connection";
-import { readEntities } from "../entities/entities-file";
-import type { Login } from "../mqtt/broker";
-import { readText } from "../system/text-file";
-import { usage } from "../terminal/exit";
-import { example } from "../terminal/help";
-import type { Output } from "../terminal/output";
-import { clusterId } from "../terminal/parse";
-import { untilEnded } from "./keys/watch-command";
+import { isSensor } from "../../application/page/entity.ts";
+import { type ClusterId, clusterIdText } from "../../platform/node/drivers/cluster-id.ts";
+import { addConnectionOptions, type ConnectionOptions, withAwaitedClient } from "../connect/connection.ts";
+import { readEntities } from "../entities/entities-file.ts";
+import type { Login } from "../mqtt/broker.ts";
+import { readText } from "../system/text-file.ts";
+import { usage } from "../terminal/exit.ts";
+import { example } from "../terminal/help.ts";
+import type { Output } from "../terminal/output.ts";
+import { clusterId } from "../terminal/parse.ts";
+import { untilEnded } from "./keys/watch-command.ts";
 
 interface MqttOptions extends ConnectionOptions {
 	prefix?: string;
@@ -94,7 +94,7 @@ async function run(broker: string, options: MqttOptions, output: Output): Promis
 	const control = entities.find((entity) => !isSensor(entity));
 	if (options.readOnly && control !== undefined)
 		throw usage(`with --read-only, "${control.key}" cannot be a ${control.type}: declare it as a sensor`);
-	const { Bridge } = await import("../mqtt/bridge");
+	const { Bridge } = await import("../mqtt/bridge.ts");
 	await untilEnded((signal) =>
 		withAwaitedClient(options, signal, (client, target) => {
 			const bridge = new Bridge(client, target, {

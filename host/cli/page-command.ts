@@ -1,13 +1,13 @@
 /** The command page: the links to the page that the boards serve themselves. */
 import type { Command } from "commander";
-import { addConnectionOptions, type JsonOptions, withClient } from "../connect/connection";
-import { example } from "../terminal/help";
-import type { Output } from "../terminal/output";
+import { addConnectionOptions, type JsonOptions, withClient } from "../connect/connection.ts";
+import { example } from "../terminal/help.ts";
+import type { Output } from "../terminal/output.ts";
 
 const TIMEOUT_MS = 5000;
 
 async function page(options: JsonOptions & { revoke?: boolean }, output: Output): Promise<void> {
-	const { linksOf, linksText } = await import("../page/server/board-links");
+	const { linksOf, linksText } = await import("../page/server/board-links.ts");
 	const links = await withClient(options, (client, target) => linksOf(client, target, options));
 	output.out(options.json ? `${JSON.stringify(links)}\n` : linksText(links));
 }

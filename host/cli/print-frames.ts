@@ -3,9 +3,9 @@ import { createReadStream, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { control } from "../connect/control";
-import type { Output } from "../terminal/output";
-import { untilEnded } from "./keys/watch-command";
+import { control } from "../connect/control.ts";
+import type { Output } from "../terminal/output.ts";
+import { untilEnded } from "./keys/watch-command.ts";
 
 const LOOK_MS = 100;
 

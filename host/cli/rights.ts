@@ -1,6 +1,6 @@
 /** The rights of a user, as the command line names them. */
 import { InvalidArgumentError } from "commander";
-import { MAY_ADMINISTER, MAY_READ, MAY_READ_LOCALLY, MAY_WRITE } from "../../core/replica/kv/users";
+import { MAY_ADMINISTER, MAY_READ, MAY_READ_LOCALLY, MAY_WRITE } from "../../core/replica/kv/users.ts";
 
 const RIGHTS = { read: MAY_READ, write: MAY_WRITE, admin: MAY_ADMINISTER, local: MAY_READ_LOCALLY };
 

@@ -1,20 +1,20 @@
 /** The command secret: gives a running cluster another key. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Command } from "commander";
-import { URLS } from "../../application/alerts/records";
-import { isLasting } from "../../application/runtime/errors";
-import type { Secret } from "../../core/journal/secret";
-import { CONFLICT, DONE, FORBIDDEN, NO_SPACE } from "../../core/reasons";
-import { KEYS_ADD, KEYS_REMOVE, KEYS_USE } from "../../core/wire/client-messages";
-import type { BalsaClient } from "../../platform/node/client/client";
-import { bytesWriter, writeWhole } from "../../platform/node/files/durable-file";
-import { ensureSecretFile, secretText } from "../../platform/node/files/secret-file";
-import { addConnectionOptions, type ConnectionOptions, meetMembers, withClient } from "../connect/connection";
-import { targetOf } from "../connect/target";
-import { type CommandFailure, explanationOf, failureOf, refused, usage } from "../terminal/exit";
-import { example } from "../terminal/help";
-import type { Output } from "../terminal/output";
-import { addId } from "../terminal/parse";
+import { URLS } from "../../application/alerts/records.ts";
+import { isLasting } from "../../application/runtime/errors.ts";
+import type { Secret } from "../../core/journal/secret.ts";
+import { CONFLICT, DONE, FORBIDDEN, NO_SPACE } from "../../core/reasons.ts";
+import { KEYS_ADD, KEYS_REMOVE, KEYS_USE } from "../../core/wire/client-messages.ts";
+import type { BalsaClient } from "../../platform/node/client/client.ts";
+import { bytesWriter, writeWhole } from "../../platform/node/files/durable-file.ts";
+import { ensureSecretFile, secretText } from "../../platform/node/files/secret-file.ts";
+import { addConnectionOptions, type ConnectionOptions, meetMembers, withClient } from "../connect/connection.ts";
+import { targetOf } from "../connect/target.ts";
+import { type CommandFailure, explanationOf, failureOf, refused, usage } from "../terminal/exit.ts";
+import { example } from "../terminal/help.ts";
+import type { Output } from "../terminal/output.ts";
+import { addId } from "../terminal/parse.ts";
 
 interface RotateOptions extends ConnectionOptions {
 	/** Members that are gone or away. */

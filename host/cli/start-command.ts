@@ -1,8 +1,8 @@
 /** The command start: a local cluster of five members. */
 import type { Command } from "commander";
-import { setUpBoards } from "../build/emulated/set-up";
-import { addStartOptions, type StartOptions } from "../launcher/start-options";
-import { example } from "../terminal/help";
+import { setUpBoards } from "../build/emulated/set-up.ts";
+import { addStartOptions, type StartOptions } from "../launcher/start-options.ts";
+import { example } from "../terminal/help.ts";
 
 export function addStartCommand(balsa: Command): void {
 	addStartOptions(balsa.command("start"))
@@ -17,7 +17,7 @@ ${example("start", "start --app main.js", "start --processes")}`,
 		)
 		.action(async (options: StartOptions) => {
 			if (options.processes !== true) setUpBoards();
-			const { launch } = await import("../launcher/launcher");
+			const { launch } = await import("../launcher/launcher.ts");
 			await launch("balsa start", options);
 		});
 }

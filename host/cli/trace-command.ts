@@ -1,15 +1,15 @@
 /** The command trace: the way of a write through the members. */
 import type { Command } from "commander";
-import { UNREACHABLE } from "../../core/reasons";
-import { WRITE_ROWS } from "../../core/wire/records";
-import type { BalsaClient } from "../../platform/node/client/client";
-import { Traces, type WriteTrace } from "../admin/traces";
-import { addConnectionOptions, type JsonOptions, withClient } from "../connect/connection";
-import { failureOf, refused, usage } from "../terminal/exit";
-import { example } from "../terminal/help";
-import { check } from "../terminal/key-output";
-import type { Output } from "../terminal/output";
-import { integer } from "../terminal/parse";
+import { UNREACHABLE } from "../../core/reasons.ts";
+import { WRITE_ROWS } from "../../core/wire/records.ts";
+import type { BalsaClient } from "../../platform/node/client/client.ts";
+import { Traces, type WriteTrace } from "../admin/traces.ts";
+import { addConnectionOptions, type JsonOptions, withClient } from "../connect/connection.ts";
+import { failureOf, refused, usage } from "../terminal/exit.ts";
+import { example } from "../terminal/help.ts";
+import { check } from "../terminal/key-output.ts";
+import type { Output } from "../terminal/output.ts";
+import { integer } from "../terminal/parse.ts";
 
 interface TraceOptions extends JsonOptions {
 	id?: number;

@@ -1,21 +1,21 @@
 /** The command user: gives clients keys with rights of their own. */
 import { randomBytes } from "node:crypto";
 import { type Command, Option } from "commander";
-import { DONE } from "../../core/reasons";
-import { MAY_ADMINISTER, MAY_READ, SALT_BYTES } from "../../core/replica/kv/users";
-import { keyOfUser } from "../../core/secure/keys";
-import type { BalsaClient } from "../../platform/node/client/client";
-import { NODE_CIPHER } from "../../platform/node/drivers/cipher";
-import { secretText, writeSecretFile } from "../../platform/node/files/secret-file";
-import { checkLengths, encode, freeId, ID_MAX, keyOf, type User, usersOf } from "../admin/user-records";
-import { addConnectionOptions, type ConnectionOptions, type JsonOptions, withClient } from "../connect/connection";
-import { targetOf } from "../connect/target";
-import { failureOf, refused, usage } from "../terminal/exit";
-import { example } from "../terminal/help";
-import { escaped } from "../terminal/key-output";
-import type { Output } from "../terminal/output";
-import { integer } from "../terminal/parse";
-import { rightsOf, rightsText } from "./rights";
+import { DONE } from "../../core/reasons.ts";
+import { MAY_ADMINISTER, MAY_READ, SALT_BYTES } from "../../core/replica/kv/users.ts";
+import { keyOfUser } from "../../core/secure/keys.ts";
+import type { BalsaClient } from "../../platform/node/client/client.ts";
+import { NODE_CIPHER } from "../../platform/node/drivers/cipher.ts";
+import { secretText, writeSecretFile } from "../../platform/node/files/secret-file.ts";
+import { checkLengths, encode, freeId, ID_MAX, keyOf, type User, usersOf } from "../admin/user-records.ts";
+import { addConnectionOptions, type ConnectionOptions, type JsonOptions, withClient } from "../connect/connection.ts";
+import { targetOf } from "../connect/target.ts";
+import { failureOf, refused, usage } from "../terminal/exit.ts";
+import { example } from "../terminal/help.ts";
+import { escaped } from "../terminal/key-output.ts";
+import type { Output } from "../terminal/output.ts";
+import { integer } from "../terminal/parse.ts";
+import { rightsOf, rightsText } from "./rights.ts";
 
 interface AddOptions extends ConnectionOptions {
 	rights: number;

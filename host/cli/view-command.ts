@@ -1,16 +1,16 @@
 /** The command view: the cluster in a browser. */
 import type { Command } from "commander";
-import { addConnectionOptions } from "../connect/connection";
-import type { ViewOptions } from "../page/server/serve";
-import { example } from "../terminal/help";
-import type { Output } from "../terminal/output";
-import { listenAddress } from "./gateway-command";
-import { untilEnded } from "./keys/watch-command";
+import { addConnectionOptions } from "../connect/connection.ts";
+import type { ViewOptions } from "../page/server/serve.ts";
+import { example } from "../terminal/help.ts";
+import type { Output } from "../terminal/output.ts";
+import { listenAddress } from "./gateway-command.ts";
+import { untilEnded } from "./keys/watch-command.ts";
 
 const TIMEOUT_MS = 1500;
 
 async function view(options: ViewOptions, output: Output): Promise<void> {
-	const { serve } = await import("../page/server/serve");
+	const { serve } = await import("../page/server/serve.ts");
 	await untilEnded((signal) => serve(options, output, signal));
 }
 

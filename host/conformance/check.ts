@@ -1,12 +1,12 @@
 /** The conformance test of a user's state machine. */
 import assert from "node:assert/strict";
-import { Layout, snapshotSectors } from "../../core/journal/medium/layout";
-import type { Limits } from "../../core/limits";
-import { HEADER_BYTES_MAX } from "../../core/replica/snapshot/head";
-import { ImageFlash } from "../../platform/node/member/image";
-import { Random } from "../../sim/random";
-import { RULES } from "./rules";
-import { type StateMachineOptions, Trial } from "./trial";
+import { Layout, snapshotSectors } from "../../core/journal/medium/layout.ts";
+import type { Limits } from "../../core/limits.ts";
+import { HEADER_BYTES_MAX } from "../../core/replica/snapshot/head.ts";
+import { ImageFlash } from "../../platform/node/member/image.ts";
+import { Random } from "../../sim/random.ts";
+import { RULES } from "./rules.ts";
+import { type StateMachineOptions, Trial } from "./trial.ts";
 
 const METHODS = [
 	"check",

@@ -1,11 +1,11 @@
 /** What every state machine must do (core/state-machine.ts), as checks. */
 import assert from "node:assert/strict";
-import { ENTRY_COMMAND, ENTRY_CONFIGURATION, ENTRY_NO_OP } from "../../core/entry";
-import { DATAGRAM_BYTES } from "../../core/limits";
-import { DONE } from "../../core/reasons";
-import { PAGE_BYTES } from "../../core/replica/calls/responder";
-import { Random } from "../../sim/random";
-import { applyTo, assertSameBytes, COMMANDS, CONFIGURATION, lend, type Trial } from "./trial";
+import { ENTRY_COMMAND, ENTRY_CONFIGURATION, ENTRY_NO_OP } from "../../core/entry.ts";
+import { DATAGRAM_BYTES } from "../../core/limits.ts";
+import { DONE } from "../../core/reasons.ts";
+import { PAGE_BYTES } from "../../core/replica/calls/responder.ts";
+import { Random } from "../../sim/random.ts";
+import { applyTo, assertSameBytes, COMMANDS, CONFIGURATION, lend, type Trial } from "./trial.ts";
 
 /** A rule reads about so many bytes of damaged snapshots, so that a large state does not take hours. */
 const DAMAGED_BYTES = 20_000_000;

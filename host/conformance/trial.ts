@@ -1,12 +1,12 @@
 /** Drives a state machine as a member does, for the rules of rules.ts. */
 import assert from "node:assert/strict";
-import { ENTRY_COMMAND } from "../../core/entry";
-import { DATAGRAM_BYTES, type Limits } from "../../core/limits";
-import { DONE } from "../../core/reasons";
-import { SnapshotReader } from "../../core/replica/snapshot/reader";
-import { SnapshotWriter } from "../../core/replica/snapshot/writer";
-import type { StateMachine } from "../../core/state-machine";
-import { Random } from "../../sim/random";
+import { ENTRY_COMMAND } from "../../core/entry.ts";
+import { DATAGRAM_BYTES, type Limits } from "../../core/limits.ts";
+import { DONE } from "../../core/reasons.ts";
+import { SnapshotReader } from "../../core/replica/snapshot/reader.ts";
+import { SnapshotWriter } from "../../core/replica/snapshot/writer.ts";
+import type { StateMachine } from "../../core/state-machine.ts";
+import { Random } from "../../sim/random.ts";
 
 /** The options of `checkStateMachine`. */
 export interface StateMachineOptions {

@@ -1,15 +1,15 @@
 /** The way for a Node.js program to get a `Cluster` without being a member (docs/client.md). */
-import { checkOptions, checkRange } from "../../application/runtime/data";
-import { ClusterError } from "../../application/runtime/errors";
-import { members } from "../../core/client/administration";
-import { TIMEOUT_MS } from "../../core/client/timing";
-import { UNREACHABLE } from "../../core/reasons";
-import { membersOf } from "../../platform/node/client/answers";
-import { type ClientOptions, resolveOptions } from "../../platform/node/client/client-options";
-import { Connection } from "../../platform/node/client/connection";
-import { RemoteCluster } from "../../platform/node/client/remote-cluster";
-import { RemoteHost } from "../../platform/node/client/remote-host";
-import type { FindOptions } from "./find";
+import { checkOptions, checkRange } from "../../application/runtime/data.ts";
+import { ClusterError } from "../../application/runtime/errors.ts";
+import { members } from "../../core/client/administration.ts";
+import { TIMEOUT_MS } from "../../core/client/timing.ts";
+import { UNREACHABLE } from "../../core/reasons.ts";
+import { membersOf } from "../../platform/node/client/answers.ts";
+import { type ClientOptions, resolveOptions } from "../../platform/node/client/client-options.ts";
+import { Connection } from "../../platform/node/client/connection.ts";
+import { RemoteCluster } from "../../platform/node/client/remote-cluster.ts";
+import { RemoteHost } from "../../platform/node/client/remote-host.ts";
+import type { FindOptions } from "./find.ts";
 
 const TIMEOUT_MS_MAX = 3_600_000;
 /** So much of the search does not count towards the timeout, because even a search that succeeds may take that long. */
@@ -57,7 +57,7 @@ export async function connect(options: ConnectOptions = {}): Promise<RemoteClust
 	const { machine, prefix = "balsa/", timeoutMs = TIMEOUT_MS } = options;
 	const warn = options.warn ?? ((line) => console.error(`balsa: ${line}`));
 	checkRange(timeoutMs, "timeoutMs", 1, TIMEOUT_MS_MAX);
-	const { find } = await import("./find");
+	const { find } = await import("./find.ts");
 	const endMs = performance.now() + SEARCH_MS + timeoutMs;
 	const target = await resolveOptions({ ...(await find(options, warn, options.timeoutMs)), timeoutMs, warn });
 	const leftMs = Math.max(SEARCH_MS, Math.ceil(endMs - performance.now()));

@@ -1,10 +1,10 @@
 /** Options of every command that connects to a cluster, and the client that they describe. */
 import { type Command, Option } from "commander";
-import { BalsaClient } from "../../platform/node/client/client";
-import type { MemberRow } from "../../platform/node/client/membership";
-import { failureOf, refused } from "../terminal/exit";
-import { clusterAddresses, clusterId, milliseconds } from "../terminal/parse";
-import { awaitTarget, type Target, type TargetOptions, targetOf } from "./target";
+import { BalsaClient } from "../../platform/node/client/client.ts";
+import type { MemberRow } from "../../platform/node/client/membership.ts";
+import { failureOf, refused } from "../terminal/exit.ts";
+import { clusterAddresses, clusterId, milliseconds } from "../terminal/parse.ts";
+import { awaitTarget, type Target, type TargetOptions, targetOf } from "./target.ts";
 
 /** How long a member may take to say which incarnation it is. */
 const STATUS_MS = 3000;

@@ -3,11 +3,11 @@
  * request, one as reply, then both sides close.
  */
 import { createConnection } from "node:net";
-import type { ControlReply } from "../emulator/control-server";
-import type { ControlRequest } from "../emulator/requests";
-import { START } from "../emulator/state";
-import { refused } from "../terminal/exit";
-import { localTarget } from "./target";
+import type { ControlReply } from "../emulator/control-server.ts";
+import type { ControlRequest } from "../emulator/requests.ts";
+import { START } from "../emulator/state.ts";
+import { refused } from "../terminal/exit.ts";
+import { localTarget } from "./target.ts";
 
 /** A board may take some time to boot or to end; the launcher itself answers quickly. */
 const TIMEOUT_MS = 20000;

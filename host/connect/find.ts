@@ -2,12 +2,12 @@
  * Finds the cluster for `connect` in the same way as the `balsa` command. It needs the command's libraries, so `connect`
  * loads it on demand, and the package has it as a bundle of its own.
  */
-import type { ClientOptions } from "../../platform/node/client/client-options";
-import type { Warn } from "../../platform/node/drivers/names";
-import { Refusal } from "../../platform/node/refusal";
-import { CommandFailure } from "../terminal/exit";
-import { clusterAddresses, clusterId, type MemberAddress } from "../terminal/parse";
-import { targetOf } from "./target";
+import type { ClientOptions } from "../../platform/node/client/client-options.ts";
+import type { Warn } from "../../platform/node/drivers/names.ts";
+import { Refusal } from "../../platform/node/refusal.ts";
+import { CommandFailure } from "../terminal/exit.ts";
+import { clusterAddresses, clusterId, type MemberAddress } from "../terminal/parse.ts";
+import { targetOf } from "./target.ts";
 
 /** The port on which a board listens. */
 const BOARD_PORT = 7000;

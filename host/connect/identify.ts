@@ -3,10 +3,10 @@
  * says nothing. So each address is asked under one id after the other, beginning with its position in the list.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import { BalsaClient, type ClientOptions, type StatusAnswer } from "../../platform/node/client/client";
-import { MEMBERS_MAX } from "../../platform/node/client/membership";
-import type { Endpoint } from "../../platform/node/drivers/network";
-import type { MemberAddress } from "../terminal/parse";
+import { BalsaClient, type ClientOptions, type StatusAnswer } from "../../platform/node/client/client.ts";
+import { MEMBERS_MAX } from "../../platform/node/client/membership.ts";
+import type { Endpoint } from "../../platform/node/drivers/network.ts";
+import type { MemberAddress } from "../terminal/parse.ts";
 
 /** The first guess is nearly always right, and members count each wrong one as a misdirected datagram. */
 const HEAD_START_MS = 150;

@@ -4,11 +4,11 @@ import { once } from "node:events";
 import { networkInterfaces } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import { decode, encode } from "dns-packet";
-import { type ClusterId, clusterIdText } from "../../platform/node/drivers/cluster-id";
-import type { Endpoint } from "../../platform/node/drivers/network";
-import { EXIT_REFUSED, refused } from "../terminal/exit";
-import { clusterId } from "../terminal/parse";
-import { Absent } from "./absent";
+import { type ClusterId, clusterIdText } from "../../platform/node/drivers/cluster-id.ts";
+import type { Endpoint } from "../../platform/node/drivers/network.ts";
+import { EXIT_REFUSED, refused } from "../terminal/exit.ts";
+import { clusterId } from "../terminal/parse.ts";
+import { Absent } from "./absent.ts";
 
 const SERVICE = "_balsa._udp.local";
 const INSTANCE = /^(\d{1,3})-([0-9a-f]{16})\._balsa\._udp\.local$/;

@@ -2,8 +2,8 @@
  * Finds the cluster that a command connects to: the one on the command line, or else the local cluster.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { ClientOptions } from "../../platform/node/client/client-options";
-import type { ClusterId } from "../../platform/node/drivers/cluster-id";
+import type { ClientOptions } from "../../platform/node/client/client-options.ts";
+import type { ClusterId } from "../../platform/node/drivers/cluster-id.ts";
 import {
 	addressOf,
 	type NamedEndpoint,
@@ -11,20 +11,20 @@ import {
 	resolveAll,
 	type Warn,
 	within,
-} from "../../platform/node/drivers/names";
-import type { Endpoint } from "../../platform/node/drivers/network";
-import type { ClientSecret } from "../../platform/node/files/secret-file";
-import { keyOf } from "../emulator/cluster-key";
-import { awaitsAdoption } from "../emulator/identity";
-import { adoptedAround, currentFolder } from "../emulator/project";
-import { type ClusterState, isAlive, type MemberRecord, START, statePath } from "../emulator/state";
-import { readJson } from "../system/text-file";
-import { EXIT_USAGE, refused, usage } from "../terminal/exit";
-import { quoted } from "../terminal/help";
-import type { MemberAddress } from "../terminal/parse";
-import { Absent } from "./absent";
-import { identified } from "./identify";
-import { searchFor } from "./search";
+} from "../../platform/node/drivers/names.ts";
+import type { Endpoint } from "../../platform/node/drivers/network.ts";
+import type { ClientSecret } from "../../platform/node/files/secret-file.ts";
+import { keyOf } from "../emulator/cluster-key.ts";
+import { awaitsAdoption } from "../emulator/identity.ts";
+import { adoptedAround, currentFolder } from "../emulator/project.ts";
+import { type ClusterState, isAlive, type MemberRecord, START, statePath } from "../emulator/state.ts";
+import { readJson } from "../system/text-file.ts";
+import { EXIT_USAGE, refused, usage } from "../terminal/exit.ts";
+import { quoted } from "../terminal/help.ts";
+import type { MemberAddress } from "../terminal/parse.ts";
+import { Absent } from "./absent.ts";
+import { identified } from "./identify.ts";
+import { searchFor } from "./search.ts";
 
 export interface Target extends ClusterId, Pick<ClientOptions, "search"> {
 	readonly members: readonly NamedEndpoint[];
@@ -140,7 +140,7 @@ export async function targetOf(options: TargetOptions, signal?: AbortSignal): Pr
 		return { ...local, ...keyOf(options) };
 	}
 	if (options.cluster === "mdns") {
-		const { discover } = await import("./mdns");
+		const { discover } = await import("./mdns.ts");
 		const found = { ...keyOf(options), ...(await discover(options.clusterId, goesOn)) };
 		return { ...found, search: searchFor(found, []) };
 	}

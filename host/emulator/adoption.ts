@@ -1,13 +1,13 @@
 /** A local cluster whose boards begin blank. `balsa adopt` chooses its id and its key, so the launcher reads both from a flash. */
-import { readSecrets } from "../../core/journal/secret";
-import { journalOwner } from "../../firmware/board/journal-owner";
-import type { ClusterId } from "../../platform/node/drivers/cluster-id";
-import { PARTITION_BYTES } from "../../platform/node/drivers/flash";
-import { bytesWriter, writeWhole } from "../../platform/node/files/durable-file";
-import { readLimited } from "../../platform/node/files/limited-file";
-import { secretText } from "../../platform/node/files/secret-file";
-import { ImageFlash } from "../../platform/node/member/image";
-import { FLASH_FILE_BYTES } from "./flash-file";
+import { readSecrets } from "../../core/journal/secret.ts";
+import { journalOwner } from "../../firmware/board/journal-owner.ts";
+import type { ClusterId } from "../../platform/node/drivers/cluster-id.ts";
+import { PARTITION_BYTES } from "../../platform/node/drivers/flash.ts";
+import { bytesWriter, writeWhole } from "../../platform/node/files/durable-file.ts";
+import { readLimited } from "../../platform/node/files/limited-file.ts";
+import { secretText } from "../../platform/node/files/secret-file.ts";
+import { ImageFlash } from "../../platform/node/member/image.ts";
+import { FLASH_FILE_BYTES } from "./flash-file.ts";
 
 /**
  * Copies the key of a board whose node runs, if that is in another cluster than the known one.

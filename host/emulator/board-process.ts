@@ -1,9 +1,9 @@
 /** The process of one board, with its console. */
 import type { ChildProcess } from "node:child_process";
 import { StringDecoder } from "node:string_decoder";
-import type { BoundedLog } from "./bounded-log";
-import type { Machine } from "./machines/machine";
-import { ADOPTION_LINE, withoutTerminalLine } from "./terminal";
+import type { BoundedLog } from "./bounded-log.ts";
+import type { Machine } from "./machines/machine.ts";
+import { ADOPTION_LINE, withoutTerminalLine } from "./terminal.ts";
 
 const LINE_LENGTH_MAX = 500;
 /** QEMU prints such a line when it has no display, or when a board's alarm rings while it is set. Neither matters. */

@@ -1,9 +1,9 @@
 /** The secret key of a local cluster, in a file of its folder. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { makeFolder } from "../../platform/node/files/durable-file";
-import { type ClientSecret, makeSecretFile, readClientFile } from "../../platform/node/files/secret-file";
-import type { ClusterState } from "./state";
+import { makeFolder } from "../../platform/node/files/durable-file.ts";
+import { type ClientSecret, makeSecretFile, readClientFile } from "../../platform/node/files/secret-file.ts";
+import type { ClusterState } from "./state.ts";
 
 /**
  * @param isWanted a new cluster gets a key. A cluster that was begun without a key has none later either

@@ -5,12 +5,12 @@
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, dirname, join, resolve } from "node:path";
-import { clusterIdText } from "../../platform/node/drivers/cluster-id";
-import { makeFolder } from "../../platform/node/files/durable-file";
-import { Refusal } from "../../platform/node/refusal";
-import { followBoard } from "./adoption";
-import { ControlServer } from "./control-server";
-import { ensureFlash, releaseInputs, writeEraseTime, writeFlash, writeInput, writeMillivolts } from "./flash-file";
+import { clusterIdText } from "../../platform/node/drivers/cluster-id.ts";
+import { makeFolder } from "../../platform/node/files/durable-file.ts";
+import { Refusal } from "../../platform/node/refusal.ts";
+import { followBoard } from "./adoption.ts";
+import { ControlServer } from "./control-server.ts";
+import { ensureFlash, releaseInputs, writeEraseTime, writeFlash, writeInput, writeMillivolts } from "./flash-file.ts";
 import {
 	type BoardIncarnation,
 	boardsOf,
@@ -20,19 +20,19 @@ import {
 	type Timeouts,
 	writeAdoption,
 	writeBoard,
-} from "./identity";
-import { checkTools, emulator } from "./machines/emulator";
-import type { Machine } from "./machines/machine";
-import { needsBoards, nodeProcess } from "./machines/node-process";
-import { Member } from "./member";
-import { type ControlRequest, carryOut } from "./requests";
-import { removeSettings, type Texts, writeSettings } from "./settings-file";
-import { CLUSTER_FOLDER, type ClusterState, lockFolder, readState, removeState, writeState } from "./state";
-import { CLIENT_BOARD, dotted, MEMBERS_MAX } from "./switch/addresses";
-import { checkSocketPath } from "./switch/board-port";
-import { Switch } from "./switch/switch";
-import { Tap } from "./tap";
-import { consolePath, consolesIn } from "./terminal";
+} from "./identity.ts";
+import { checkTools, emulator } from "./machines/emulator.ts";
+import type { Machine } from "./machines/machine.ts";
+import { needsBoards, nodeProcess } from "./machines/node-process.ts";
+import { Member } from "./member.ts";
+import { type ControlRequest, carryOut } from "./requests.ts";
+import { removeSettings, type Texts, writeSettings } from "./settings-file.ts";
+import { CLUSTER_FOLDER, type ClusterState, lockFolder, readState, removeState, writeState } from "./state.ts";
+import { CLIENT_BOARD, dotted, MEMBERS_MAX } from "./switch/addresses.ts";
+import { checkSocketPath } from "./switch/board-port.ts";
+import { Switch } from "./switch/switch.ts";
+import { Tap } from "./tap.ts";
+import { consolePath, consolesIn } from "./terminal.ts";
 
 const FOLDER_PREFIX = "balsa-";
 

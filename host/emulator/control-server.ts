@@ -1,8 +1,8 @@
 /** The launcher's control socket: one JSON line in, one JSON line out. Only the same user may open it. */
 import { createServer, type Server, type Socket } from "node:net";
-import { Refusal } from "../../platform/node/refusal";
-import { type ControlRequest, parseRequest } from "./requests";
-import { checkSocketPath } from "./switch/board-port";
+import { Refusal } from "../../platform/node/refusal.ts";
+import { type ControlRequest, parseRequest } from "./requests.ts";
+import { checkSocketPath } from "./switch/board-port.ts";
 
 export interface ControlReply {
 	/** False if the request was refused. */

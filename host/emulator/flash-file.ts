@@ -4,10 +4,10 @@
  */
 import { randomBytes } from "node:crypto";
 import { closeSync, ftruncateSync, openSync, statSync, writeSync } from "node:fs";
-import { PARTITION_BYTES } from "../../platform/node/drivers/flash";
-import { writeAll, writeWhole } from "../../platform/node/files/durable-file";
-import { SMALL_PARTITION_BYTES } from "../../platform/node/member/profile";
-import { Refusal } from "../../platform/node/refusal";
+import { PARTITION_BYTES } from "../../platform/node/drivers/flash.ts";
+import { writeAll, writeWhole } from "../../platform/node/files/durable-file.ts";
+import { SMALL_PARTITION_BYTES } from "../../platform/node/member/profile.ts";
+import { Refusal } from "../../platform/node/refusal.ts";
 
 export const FLASH_FILE_BYTES = 16 * 1024 * 1024;
 const CONTROL_OFFSET = FLASH_FILE_BYTES - 4096;

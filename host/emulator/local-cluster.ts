@@ -1,17 +1,17 @@
 /** The five emulated boards of this machine, formatted as one cluster, with the built firmware. */
-import { Configuration, ROLE_VOTER } from "../../core/configuration";
-import type { Identity } from "../../core/journal/identity";
-import type { Secrets } from "../../core/journal/secret";
-import { type Limits, PROFILE_F_PARTITION_BYTES, PROFILE_M } from "../../core/limits";
-import { FIRST_LEVEL } from "../../core/raft/data/levels";
-import { joiningConfiguration } from "../../core/replica/format";
-import { addressNumber } from "../../platform/node/drivers/network";
-import { readSecretFile } from "../../platform/node/files/secret-file";
-import { formattedImage, ImageFlash } from "../../platform/node/member/image";
-import { Cluster, type ClusterOptions, type NewMember } from "./cluster";
-import { ensureKey } from "./cluster-key";
-import { CLUSTER_FOLDER } from "./state";
-import { dotted, MEMBER_PORT } from "./switch/addresses";
+import { Configuration, ROLE_VOTER } from "../../core/configuration.ts";
+import type { Identity } from "../../core/journal/identity.ts";
+import type { Secrets } from "../../core/journal/secret.ts";
+import { type Limits, PROFILE_F_PARTITION_BYTES, PROFILE_M } from "../../core/limits.ts";
+import { FIRST_LEVEL } from "../../core/raft/data/levels.ts";
+import { joiningConfiguration } from "../../core/replica/format.ts";
+import { addressNumber } from "../../platform/node/drivers/network.ts";
+import { readSecretFile } from "../../platform/node/files/secret-file.ts";
+import { formattedImage, ImageFlash } from "../../platform/node/member/image.ts";
+import { Cluster, type ClusterOptions, type NewMember } from "./cluster.ts";
+import { ensureKey } from "./cluster-key.ts";
+import { CLUSTER_FOLDER } from "./state.ts";
+import { dotted, MEMBER_PORT } from "./switch/addresses.ts";
 
 export const MEMBERS: readonly number[] = Object.freeze([1, 2, 3, 4, 5]);
 

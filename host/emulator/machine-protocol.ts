@@ -1,6 +1,6 @@
 /** The part of QEMU's machine protocol (QMP) that stops a machine: one command for each connection. */
 import { createConnection } from "node:net";
-import { Refusal } from "../../platform/node/refusal";
+import { Refusal } from "../../platform/node/refusal.ts";
 
 const TIMEOUT_MS = 5000;
 const REPLY_BYTES_MAX = 65536;

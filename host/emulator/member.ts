@@ -1,12 +1,12 @@
 /** One member of the local cluster: a board that is on, off, paused or frozen, or a process of the host in its place. */
-import { Refusal } from "../../platform/node/refusal";
-import { ApplicationOutput, isBootLine } from "./application-lines";
-import { BoardProcess } from "./board-process";
-import { BoundedLog } from "./bounded-log";
-import { checkFlash } from "./flash-file";
-import type { Machine } from "./machines/machine";
-import { carriesPost } from "./posts";
-import type { MemberRecord, MemberState } from "./state";
+import { Refusal } from "../../platform/node/refusal.ts";
+import { ApplicationOutput, isBootLine } from "./application-lines.ts";
+import { BoardProcess } from "./board-process.ts";
+import { BoundedLog } from "./bounded-log.ts";
+import { checkFlash } from "./flash-file.ts";
+import type { Machine } from "./machines/machine.ts";
+import { carriesPost } from "./posts.ts";
+import type { MemberRecord, MemberState } from "./state.ts";
 
 const LOG_BYTES_MAX = 4 * 1024 * 1024;
 /** A board is not started again if its process ends this often within DEATHS_MS. */

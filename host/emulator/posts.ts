@@ -1,8 +1,8 @@
 /** Sends the posts of an emulated board, whose network does not reach any server (platform/qemu/device/posts.ts). */
 import { readFileSync } from "node:fs";
-import { post } from "../system/post";
-import { writePostAnswer } from "./flash-file";
-import { settingsPath } from "./settings-file";
+import { post } from "../system/post.ts";
+import { writePostAnswer } from "./flash-file.ts";
+import { settingsPath } from "./settings-file.ts";
 
 async function send(flash: string, number: number): Promise<void> {
 	const texts = readFileSync(settingsPath(flash), "latin1").split("\0");

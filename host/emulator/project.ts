@@ -1,9 +1,9 @@
 /** A user's project: a folder whose manifest.json includes an application manifest of Balsa. It has its own local cluster. */
 import { existsSync, mkdirSync, statSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
-import { readLimited } from "../../platform/node/files/limited-file";
-import { JSON_BYTES_MAX, readText } from "../system/text-file";
-import { CLUSTER_FOLDER, isAlive, readState } from "./state";
+import { readLimited } from "../../platform/node/files/limited-file.ts";
+import { JSON_BYTES_MAX, readText } from "../system/text-file.ts";
+import { CLUSTER_FOLDER, isAlive, readState } from "./state.ts";
 
 type ProfileName = "A" | "M" | "F";
 

@@ -1,13 +1,13 @@
 /** Requests to a running cluster. */
 
-import { Refusal } from "../../platform/node/refusal";
-import { ERASE_MS_MAX, MILLIVOLTS_MAX, PINS } from "./flash-file";
-import type { Member } from "./member";
-import type { ClusterState } from "./state";
-import { dotted, OUTSIDE } from "./switch/addresses";
-import type { Faults } from "./switch/link";
-import type { Switch } from "./switch/switch";
-import type { Tap, TapReply } from "./tap";
+import { Refusal } from "../../platform/node/refusal.ts";
+import { ERASE_MS_MAX, MILLIVOLTS_MAX, PINS } from "./flash-file.ts";
+import type { Member } from "./member.ts";
+import type { ClusterState } from "./state.ts";
+import { dotted, OUTSIDE } from "./switch/addresses.ts";
+import type { Faults } from "./switch/link.ts";
+import type { Switch } from "./switch/switch.ts";
+import type { Tap, TapReply } from "./tap.ts";
 
 /**
  * `from` and `to` are ids of members, or 0 for all outside processes. Without both, the request is for every link. A

@@ -3,8 +3,8 @@
  * an EEPROM (platform/qemu/device/settings.c). Change it only while the board is off.
  */
 import { rmSync, statSync, writeFileSync } from "node:fs";
-import { writeWhole } from "../../platform/node/files/durable-file";
-import { Refusal } from "../../platform/node/refusal";
+import { writeWhole } from "../../platform/node/files/durable-file.ts";
+import { Refusal } from "../../platform/node/refusal.ts";
 
 export const SETTINGS_FILE_BYTES = 4096;
 

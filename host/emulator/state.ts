@@ -1,10 +1,10 @@
 /** The state file: describes the running cluster to the `balsa` command. */
 import { closeSync, constants, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { ClusterId } from "../../platform/node/drivers/cluster-id";
-import { openLocked } from "../../platform/node/files/locked-file";
-import { DATA, IS_INSTALLED } from "../paths";
-import { readJson } from "../system/text-file";
+import type { ClusterId } from "../../platform/node/drivers/cluster-id.ts";
+import { openLocked } from "../../platform/node/files/locked-file.ts";
+import { DATA, IS_INSTALLED } from "../paths.ts";
+import { readJson } from "../system/text-file.ts";
 
 /**
  * running; paused: its process is stopped but its clock continues; frozen: its machine and clock are stopped; off;

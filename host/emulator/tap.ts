@@ -1,10 +1,10 @@
 /** Keeps the latest datagrams and console lines of the boards for `balsa view`. It keeps no datagram's content. */
-import { BODY_OFFSET, CLIENT_ID, RECEIVER_AT, SENDER_AT } from "../../core/wire/frame";
-import { Dissector } from "../../sim/stream/dissector";
-import type { DatagramKind } from "../../sim/stream/stream";
-import type { PinLevels } from "./application-lines";
-import type { MemberRecord } from "./state";
-import { parseUdp } from "./switch/frames";
+import { BODY_OFFSET, CLIENT_ID, RECEIVER_AT, SENDER_AT } from "../../core/wire/frame.ts";
+import { Dissector } from "../../sim/stream/dissector.ts";
+import type { DatagramKind } from "../../sim/stream/stream.ts";
+import type { PinLevels } from "./application-lines.ts";
+import type { MemberRecord } from "./state.ts";
+import { parseUdp } from "./switch/frames.ts";
 
 /** What fits one reply of the control socket. A busier cluster shows a sample of its datagrams. */
 const DATAGRAMS_MAX = 200;

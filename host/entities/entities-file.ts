@@ -1,14 +1,14 @@
 /** Reads the file of `--entities` as editors save it, and names the line of each mistake. */
 import { existsSync } from "node:fs";
 // The package's main file hides its imports from the bundler.
-import { getNodeValue, type Node, type ParseError, parseTree, printParseErrorCode } from "jsonc-parser/lib/esm/main.js";
-import { namesBoards } from "../../application/page/entity";
-import type { Warn } from "../../platform/node/drivers/names";
-import { projectAround } from "../emulator/project";
-import { readText } from "../system/text-file";
-import { usage } from "../terminal/exit";
-import { boardOf, entityOf, type Mistake } from "./entities";
-import { type Declaration, visible } from "./model";
+import { getNodeValue, type Node, type ParseError, parseTree, printParseErrorCode } from "jsonc-parser";
+import { namesBoards } from "../../application/page/entity.ts";
+import type { Warn } from "../../platform/node/drivers/names.ts";
+import { projectAround } from "../emulator/project.ts";
+import { readText } from "../system/text-file.ts";
+import { usage } from "../terminal/exit.ts";
+import { boardOf, entityOf, type Mistake } from "./entities.ts";
+import { type Declaration, visible } from "./model.ts";
 
 const PROJECT_ENTITIES = "entities.json";
 

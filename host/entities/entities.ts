@@ -1,7 +1,7 @@
 /** The rules for an entity: its fields, and what Home Assistant accepts in them. */
-import { completed, expectedInstead, recordedJob } from "../../application/page/entity";
-import { BINARY_CLASSES, QUANTITIES, STATE_CLASSES, SWITCH_CLASSES, TEXT_CLASSES, UNITS } from "./device-classes";
-import type { Declaration, Entity } from "./model";
+import { completed, expectedInstead, recordedJob } from "../../application/page/entity.ts";
+import { BINARY_CLASSES, QUANTITIES, STATE_CLASSES, SWITCH_CLASSES, TEXT_CLASSES, UNITS } from "./device-classes.ts";
+import type { Declaration, Entity } from "./model.ts";
 
 /** The smallest step that Home Assistant accepts. */
 const STEP_MIN = 0.001;

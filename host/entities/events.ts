@@ -1,5 +1,5 @@
 /** Puts the list of events into its order and into the owner's words, for the page and `balsa events`. */
-import { Wording } from "../../application/alerts/wording";
+import { Wording } from "../../application/alerts/wording.ts";
 import {
 	BY_CRASH,
 	CHANGE,
@@ -12,11 +12,11 @@ import {
 	serialOf,
 	TAKEOVER,
 	utcMsOf,
-} from "../../application/events/lines";
-import type { Pair } from "../../core/client/keys";
-import { RESETS } from "../../core/text/resets";
-import { METER_CODES, PROBLEM_CODES, THE_SITE } from "../../core/wire/problems";
-import { type BoardNames, type Entity, visible } from "./model";
+} from "../../application/events/lines.ts";
+import type { Pair } from "../../core/client/keys.ts";
+import { RESETS } from "../../core/text/resets.ts";
+import { METER_CODES, PROBLEM_CODES, THE_SITE } from "../../core/wire/problems.ts";
+import { type BoardNames, type Entity, visible } from "./model.ts";
 
 export interface SiteEvent {
 	/** Milliseconds since 1970; null if the board did not know the time. */

@@ -1,12 +1,12 @@
 /** The health of each board, by the rules of `balsa status`. */
-import { stoppedJobs } from "../../application/problems/stopped-jobs";
-import { type Problem, SILENT_MS, THE_SITE } from "../../core/wire/problems";
-import type { BalsaClient } from "../../platform/node/client/client";
-import { roleOf } from "../../sim/stream/views";
-import type { Diagnosis } from "../admin/status-problems";
-import { allProblems, type Survey, survey } from "../admin/status-survey";
-import type { Target } from "../connect/target";
-import type { BoardNames, BoardRow } from "./model";
+import { stoppedJobs } from "../../application/problems/stopped-jobs.ts";
+import { type Problem, SILENT_MS, THE_SITE } from "../../core/wire/problems.ts";
+import type { BalsaClient } from "../../platform/node/client/client.ts";
+import { roleOf } from "../../sim/stream/views.ts";
+import type { Diagnosis } from "../admin/status-problems.ts";
+import { allProblems, type Survey, survey } from "../admin/status-survey.ts";
+import type { Target } from "../connect/target.ts";
+import type { BoardNames, BoardRow } from "./model.ts";
 
 /** A board that is silent for so long counts as absent. */
 const TIMEOUT_MS = 1500;

@@ -1,10 +1,10 @@
 /** Finds the holder of each job in the keys that `lead`, elections and locks store (core/client/keys.ts). */
-import { type Entity, ETCD_LABEL, recordedJob } from "../../application/page/entity";
-import { frontFor, leaseOf, recordOf } from "../../application/record/value";
-import { isSharing, isWaiter, jobNameOf, possibleLease, spellingOf } from "../../core/client/keys";
-import { etcdNameOf } from "../../core/client/recipes/line";
-import { DONE, FORBIDDEN, LEASE_NOT_FOUND } from "../../core/reasons";
-import type { BalsaClient, Pair } from "../../platform/node/client/client";
+import { type Entity, ETCD_LABEL, recordedJob } from "../../application/page/entity.ts";
+import { frontFor, leaseOf, recordOf } from "../../application/record/value.ts";
+import { isSharing, isWaiter, jobNameOf, possibleLease, spellingOf } from "../../core/client/keys.ts";
+import { etcdNameOf } from "../../core/client/recipes/line.ts";
+import { DONE, FORBIDDEN, LEASE_NOT_FOUND } from "../../core/reasons.ts";
+import type { BalsaClient, Pair } from "../../platform/node/client/client.ts";
 
 const KNOWN_LEASES_MAX = 10_000;
 

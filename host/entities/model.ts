@@ -1,6 +1,6 @@
 /** What the page, its server and the bridge share. Names and values are users' text, with escapes for all that is not plain. */
-import type { Entity } from "../../application/page/entity";
-import type { Problem } from "../../core/wire/problems";
+import type { Entity } from "../../application/page/entity.ts";
+import type { Problem } from "../../core/wire/problems.ts";
 
 export type { Entity };
 

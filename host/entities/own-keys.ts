@@ -1,8 +1,8 @@
 /** Recognizes the keys that Balsa stores for itself (core/client/keys.ts), so that a person does not overwrite them. */
 
-import { LINKS_KEY } from "../../application/page/protocol";
-import { recordOf } from "../../application/record/value";
-import { isHidden, type Pair, spellingOf } from "../../core/client/keys";
+import { LINKS_KEY } from "../../application/page/protocol.ts";
+import { recordOf } from "../../application/record/value.ts";
+import { isHidden, type Pair, spellingOf } from "../../core/client/keys.ts";
 
 /**
  * The claim or the note of an item. The digits are a revision that the store has had. The item itself is the program's

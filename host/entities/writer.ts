@@ -1,11 +1,11 @@
 /** Writes the values that a person sets on the page or through MQTT: in their order, and soon or never. */
 
-import { OWN_PREFIX, RECEIPTS, spelledLease, spellingOf } from "../../core/client/keys";
-import { BUSY, CONFLICT, DONE, KEY_NOT_FOUND } from "../../core/reasons";
-import type { BalsaClient, Comparison } from "../../platform/node/client/client";
-import { failureOf, refused } from "../terminal/exit";
-import { Leases } from "./jobs";
-import { isOwnKey, isPageOrAlertsKey, isRecord, mayBeRecord } from "./own-keys";
+import { OWN_PREFIX, RECEIPTS, spelledLease, spellingOf } from "../../core/client/keys.ts";
+import { BUSY, CONFLICT, DONE, KEY_NOT_FOUND } from "../../core/reasons.ts";
+import type { BalsaClient, Comparison } from "../../platform/node/client/client.ts";
+import { failureOf, refused } from "../terminal/exit.ts";
+import { Leases } from "./jobs.ts";
+import { isOwnKey, isPageOrAlertsKey, isRecord, mayBeRecord } from "./own-keys.ts";
 
 const WAITING_MAX = 256;
 const CLOSE_TIMEOUT_MS = 1000;

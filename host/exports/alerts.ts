@@ -2,10 +2,10 @@
  * Sends the problems of a site to a phone, with no computer on the site. docs/alerts.md is the guide. The chip must be an
  * ESP32-C6 or ESP32-S3.
  */
-import { beginAlerts } from "../../application/alerts/sender";
-import type { AlertOptions } from "../../application/alerts/wording";
-import type { Cluster } from "../../application/cluster";
-import { NodePoster } from "../system/post";
+import { beginAlerts } from "../../application/alerts/sender.ts";
+import type { AlertOptions } from "../../application/alerts/wording.ts";
+import type { Cluster } from "../../application/cluster.ts";
+import { NodePoster } from "../system/post.ts";
 
 export type { AlertOptions };
 

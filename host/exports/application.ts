@@ -6,13 +6,13 @@
  * prints.
  */
 
-export type { Transaction } from "../../application/calls/transaction";
-export type { Job, Leadership, LeadOptions } from "../../application/job/campaign";
-export type { Output, OutputOptions } from "../../application/job/output";
-export type { ConsoleCommand } from "../../application/options";
-export type { CallOptions, Data } from "../../application/runtime/data";
-export { ClusterError } from "../../application/runtime/errors";
+export type { Transaction } from "../../application/calls/transaction.ts";
+export type { Job, Leadership, LeadOptions } from "../../application/job/campaign.ts";
+export type { Output, OutputOptions } from "../../application/job/output.ts";
+export type { ConsoleCommand } from "../../application/options.ts";
+export type { CallOptions, Data } from "../../application/runtime/data.ts";
+export { ClusterError } from "../../application/runtime/errors.ts";
 export {
 	NodeCluster as default,
 	type NodeClusterOptions as ClusterOptions,
-} from "../../platform/node/member/application";
+} from "../../platform/node/member/application.ts";

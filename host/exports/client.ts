@@ -4,9 +4,9 @@
  *
  * In the examples, `cluster` is the result of `connect`.
  */
-export { ClusterError } from "../../application/runtime/errors";
-export { SERIALIZABLE, SNAPSHOT_ISOLATION } from "../../core/client/optimistic";
-export * from "../../core/reasons";
+export { ClusterError } from "../../application/runtime/errors.ts";
+export { SERIALIZABLE, SNAPSHOT_ISOLATION } from "../../core/client/optimistic.ts";
+export * from "../../core/reasons.ts";
 export {
 	KEYS_ADD,
 	KEYS_REMOVE,
@@ -18,8 +18,8 @@ export {
 	UPDATE_REJECT,
 	UPDATE_REVERT,
 	UPDATE_WRITE,
-} from "../../core/wire/client-messages";
-export * from "../../platform/node/client/client";
-export type { Listing, RemoteCluster } from "../../platform/node/client/remote-cluster";
-export { type ConnectOptions, connect } from "../connect/connect";
-export * from "./recipes";
+} from "../../core/wire/client-messages.ts";
+export * from "../../platform/node/client/client.ts";
+export type { Listing, RemoteCluster } from "../../platform/node/client/remote-cluster.ts";
+export { type ConnectOptions, connect } from "../connect/connect.ts";
+export * from "./recipes.ts";

@@ -2,7 +2,7 @@
  * Lets the boards serve the owner's page, with no computer on the site. docs/page.md is the guide. The chip must be an
  * ESP32-C6 or ESP32-S3.
  */
-import { Cluster } from "../../application/cluster";
+import { Cluster } from "../../application/cluster.ts";
 
 /**
  * Serves the overview at port 80 of this board: whether all is well, the controls, and the health of the boards. An open

@@ -1,6 +1,6 @@
 /** What a program with its own `Replica` needs to know of it. These are no methods, so that no firmware grows by them. */
-import { Configuration, NOBODY } from "../../core/configuration";
-import type { Replica } from "../../core/replica/replica";
+import { Configuration, NOBODY } from "../../core/configuration.ts";
+import type { Replica } from "../../core/replica/replica.ts";
 
 /**
  * Says who leads, as far as this node knows. After a leader's death, the others name it until their election timeout.

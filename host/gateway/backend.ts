@@ -1,28 +1,28 @@
 /** The cluster behind a gateway, and what all of etcd's answers say about it. */
 import { status } from "@grpc/grpc-js";
-import { U48_MAX } from "../../core/command";
-import { isVoting } from "../../core/configuration";
-import { LEADER } from "../../core/raft/data/role";
-import { LEASE_NOT_FOUND } from "../../core/reasons";
+import { U48_MAX } from "../../core/command.ts";
+import { isVoting } from "../../core/configuration.ts";
+import { LEADER } from "../../core/raft/data/role.ts";
+import { LEASE_NOT_FOUND } from "../../core/reasons.ts";
 import {
 	type Answer,
 	BalsaClient,
 	type ClientOptions,
 	type Status,
 	type StatusAnswer,
-} from "../../platform/node/client/client";
-import { clusterIdText } from "../../platform/node/drivers/cluster-id";
-import type { Endpoint } from "../../platform/node/drivers/network";
-import type { Asked } from "../admin/status-problems";
-import { witnessStatus } from "../admin/witness-status";
-import { statusAt } from "../connect/identify";
-import { check, etcdFailure } from "./failure";
-import { Feeds } from "./feeds/feeds";
-import { shared } from "./feeds/shared";
-import { writeFirstRevisions } from "./first-revision";
-import { Leadership } from "./leadership";
-import { Lines } from "./lines";
-import { Writers } from "./writers";
+} from "../../platform/node/client/client.ts";
+import { clusterIdText } from "../../platform/node/drivers/cluster-id.ts";
+import type { Endpoint } from "../../platform/node/drivers/network.ts";
+import type { Asked } from "../admin/status-problems.ts";
+import { witnessStatus } from "../admin/witness-status.ts";
+import { statusAt } from "../connect/identify.ts";
+import { check, etcdFailure } from "./failure.ts";
+import { Feeds } from "./feeds/feeds.ts";
+import { shared } from "./feeds/shared.ts";
+import { writeFirstRevisions } from "./first-revision.ts";
+import { Leadership } from "./leadership.ts";
+import { Lines } from "./lines.ts";
+import { Writers } from "./writers.ts";
 
 /** Where an answer came from: fields of the client's answers. */
 interface Origin {

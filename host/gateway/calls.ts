@@ -1,7 +1,7 @@
 /** Handlers of gRPC made of asynchronous functions. */
 import { type handleUnaryCall, type ServerUnaryCall, status } from "@grpc/grpc-js";
-import { TIMEOUT_MS } from "../../core/client/timing";
-import { Failure, toFailure } from "./failure";
+import { TIMEOUT_MS } from "../../core/client/timing.ts";
+import { Failure, toFailure } from "./failure.ts";
 
 /** The gateway gives up a little before the caller's deadline, so that the caller hears why: by this part, at most so long. */
 const ANSWER_PART = 0.05;

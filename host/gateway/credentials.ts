@@ -1,6 +1,6 @@
 /** TLS for the gateway's clients, with the files that `etcd` takes. */
 import type { TlsOptions } from "node:tls";
-import { readText } from "../system/text-file";
+import { readText } from "../system/text-file.ts";
 
 /** All public authorities together take a quarter of a MiB. */
 const PEM_BYTES_MAX = 4 * 1024 * 1024;

@@ -4,8 +4,8 @@
  * for such cases, and Balsa's name and explanation as their text.
  */
 import { Metadata, type ServiceError, status } from "@grpc/grpc-js";
-import { DONE, LEASE_LIMIT, OUTCOME_UNKNOWN, reasonName } from "../../core/reasons";
-import { CommandFailure, EXIT_UNKNOWN, explanationOf } from "../terminal/exit";
+import { DONE, LEASE_LIMIT, OUTCOME_UNKNOWN, reasonName } from "../../core/reasons.ts";
+import { CommandFailure, EXIT_UNKNOWN, explanationOf } from "../terminal/exit.ts";
 
 /** Key of the metadata that carries the reason's name. */
 const REASON_KEY = "balsa-reason";

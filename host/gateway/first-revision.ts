@@ -5,10 +5,10 @@
  */
 
 import type { handleUnaryCall, UntypedServiceImplementation } from "@grpc/grpc-js";
-import { KEY_NOT_FOUND } from "../../core/reasons";
-import type { Answer, BalsaClient, Pair } from "../../platform/node/client/client";
-import { unary } from "./calls";
-import { check } from "./failure";
+import { KEY_NOT_FOUND } from "../../core/reasons.ts";
+import type { Answer, BalsaClient, Pair } from "../../platform/node/client/client.ts";
+import { unary } from "./calls.ts";
+import { check } from "./failure.ts";
 
 type Unary = handleUnaryCall<unknown, object>;
 

@@ -5,24 +5,24 @@
 
 import { hostname } from "node:os";
 import { join } from "node:path";
-import type { ClientOptions } from "../../platform/node/client/client";
-import { Backend } from "./backend";
-import { credentialsOf, type TlsFiles } from "./credentials";
-import { afterFirstRevision } from "./first-revision";
-import { describedIn } from "./interface";
-import { hostOf } from "./json/browsers";
-import { keyValueService } from "./kv/key-values";
-import { leaseService } from "./leases";
-import { electionService } from "./locks/elections";
-import { lockService } from "./locks/locks";
-import { maintenanceService, VERSIONS } from "./maintenance";
-import { clusterService } from "./members";
-import { healthPage, healthService, leaderCheck, servingCheck } from "./monitoring/health";
-import { Probes } from "./monitoring/probes";
-import { Telemetry } from "./monitoring/telemetry";
-import { Listener } from "./port/listener";
-import { type Offer, type Page, Router } from "./port/router";
-import { watchService } from "./watch/watches";
+import type { ClientOptions } from "../../platform/node/client/client.ts";
+import { Backend } from "./backend.ts";
+import { credentialsOf, type TlsFiles } from "./credentials.ts";
+import { afterFirstRevision } from "./first-revision.ts";
+import { describedIn } from "./interface.ts";
+import { hostOf } from "./json/browsers.ts";
+import { keyValueService } from "./kv/key-values.ts";
+import { leaseService } from "./leases.ts";
+import { electionService } from "./locks/elections.ts";
+import { lockService } from "./locks/locks.ts";
+import { maintenanceService, VERSIONS } from "./maintenance.ts";
+import { clusterService } from "./members.ts";
+import { healthPage, healthService, leaderCheck, servingCheck } from "./monitoring/health.ts";
+import { Probes } from "./monitoring/probes.ts";
+import { Telemetry } from "./monitoring/telemetry.ts";
+import { Listener } from "./port/listener.ts";
+import { type Offer, type Page, Router } from "./port/router.ts";
+import { watchService } from "./watch/watches.ts";
 
 export interface GatewayOptions {
 	readonly cluster: ClientOptions;

@@ -1,9 +1,9 @@
 /** Keys, ranges and pairs, from etcd's form to Balsa's and back. */
-import { U48_MAX } from "../../core/command";
-import type { Pair } from "../../platform/node/client/client";
-import { nextKey } from "../../platform/node/client/data";
-import { contains, isBefore, type Span } from "../../platform/node/client/transaction/spans";
-import type { KeysRequest } from "./messages";
+import { U48_MAX } from "../../core/command.ts";
+import type { Pair } from "../../platform/node/client/client.ts";
+import { nextKey } from "../../platform/node/client/data.ts";
+import { contains, isBefore, type Span } from "../../platform/node/client/transaction/spans.ts";
+import type { KeysRequest } from "./messages.ts";
 
 export { contains, isBefore };
 

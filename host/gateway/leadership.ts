@@ -1,8 +1,8 @@
 /** Ends the calls of clients that want no server without a leader: `WithRequireLeader` sends the metadata `hasleader`. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Metadata, status } from "@grpc/grpc-js";
-import { NO_LEADER } from "../../core/reasons";
-import { type Failure, failureOf, toFailure } from "./failure";
+import { NO_LEADER } from "../../core/reasons.ts";
+import { type Failure, failureOf, toFailure } from "./failure.ts";
 
 /** So often the gateway asks for the leader while it has such calls. A watch asks its member as often. */
 const LOOK_MS = 2000;

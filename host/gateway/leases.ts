@@ -1,12 +1,12 @@
 /** etcd's Lease service. */
 import { type ServerDuplexStream, status, type UntypedServiceImplementation } from "@grpc/grpc-js";
-import { U32_MAX } from "../../core/command";
-import { DONE, LEASE_NOT_FOUND } from "../../core/reasons";
-import type { Backend } from "./backend";
-import { unary } from "./calls";
-import { check, etcdFailure, Failure, failureOf, toFailure, unimplemented } from "./failure";
-import { leaseOf } from "./keys";
-import { Gate } from "./kv/gate";
+import { U32_MAX } from "../../core/command.ts";
+import { DONE, LEASE_NOT_FOUND } from "../../core/reasons.ts";
+import type { Backend } from "./backend.ts";
+import { unary } from "./calls.ts";
+import { check, etcdFailure, Failure, failureOf, toFailure, unimplemented } from "./failure.ts";
+import { leaseOf } from "./keys.ts";
+import { Gate } from "./kv/gate.ts";
 
 /** etcd's bounds of a time to live, in seconds. It raises a shorter one, and refuses a longer one. */
 const SECONDS_MIN = 2;

@@ -1,13 +1,13 @@
 /** What the gateway knows of the lines of locks and elections. All who wait in a line, or observe it, share one copy. */
-import { COMPACTED, DONE, KEY_TOO_LARGE, WATCH_LIMIT } from "../../core/reasons";
-import { type BalsaClient, type Pair, type Revision, withPrefix } from "../../platform/node/client/client";
-import { check, failureOf } from "./failure";
-import type { Present } from "./feeds/feed";
-import type { Feeds } from "./feeds/feeds";
-import type { Follower } from "./feeds/follower";
-import { shared } from "./feeds/shared";
-import { bytesOf, spanWith, textOf } from "./feeds/span";
-import { Quota } from "./quota";
+import { COMPACTED, DONE, KEY_TOO_LARGE, WATCH_LIMIT } from "../../core/reasons.ts";
+import { type BalsaClient, type Pair, type Revision, withPrefix } from "../../platform/node/client/client.ts";
+import { check, failureOf } from "./failure.ts";
+import type { Present } from "./feeds/feed.ts";
+import type { Feeds } from "./feeds/feeds.ts";
+import type { Follower } from "./feeds/follower.ts";
+import { shared } from "./feeds/shared.ts";
+import { bytesOf, spanWith, textOf } from "./feeds/span.ts";
+import { Quota } from "./quota.ts";
 
 /** No profile has a longer key. */
 const PREFIX_BYTES = 128;

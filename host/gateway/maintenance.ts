@@ -1,18 +1,18 @@
 /** etcd's Maintenance service. Through a gateway, all clients see the leader. */
 import type { ServerWritableStream, UntypedServiceImplementation } from "@grpc/grpc-js";
-import { crc32c } from "../../core/bytes";
-import { LEADER } from "../../core/raft/data/role";
-import { BUSY, NO_LEADER, NOT_A_VOTER, STATE_DIFFERS } from "../../core/reasons";
-import type { Pair, Status } from "../../platform/node/client/client";
-import { backupText } from "../admin/backup/file";
-import { Progress } from "../admin/backup/progress";
-import { takeBackup } from "../admin/backup/state";
-import { problemsOf } from "../admin/status-problems";
-import type { Backend } from "./backend";
-import { unary } from "./calls";
-import { check, failureOf, toFailure, unimplemented } from "./failure";
-import type { Keys } from "./keys";
-import { type Query, readWithLatest } from "./kv/reads";
+import { crc32c } from "../../core/bytes.ts";
+import { LEADER } from "../../core/raft/data/role.ts";
+import { BUSY, NO_LEADER, NOT_A_VOTER, STATE_DIFFERS } from "../../core/reasons.ts";
+import type { Pair, Status } from "../../platform/node/client/client.ts";
+import { backupText } from "../admin/backup/file.ts";
+import { Progress } from "../admin/backup/progress.ts";
+import { takeBackup } from "../admin/backup/state.ts";
+import { problemsOf } from "../admin/status-problems.ts";
+import type { Backend } from "./backend.ts";
+import { unary } from "./calls.ts";
+import { check, failureOf, toFailure, unimplemented } from "./failure.ts";
+import type { Keys } from "./keys.ts";
+import { type Query, readWithLatest } from "./kv/reads.ts";
 
 /** The version of etcd whose API this is. Some clients choose by it what they ask for. */
 const ETCD_VERSION = "3.4.0";

@@ -3,12 +3,12 @@
  * know its id. etcd's clients accept no other scheme, although the members speak UDP.
  */
 import { status } from "@grpc/grpc-js";
-import { isVoting, ROLE_NONE } from "../../core/configuration";
-import type { Incarnation, MemberRow, Membership } from "../../platform/node/client/membership";
-import { incarnationName } from "../../platform/node/client/membership";
-import { addressName } from "../../platform/node/drivers/network";
-import { type MemberAddress, type MemberName, memberAddress, memberName } from "../terminal/parse";
-import { etcdFailure } from "./failure";
+import { isVoting, ROLE_NONE } from "../../core/configuration.ts";
+import type { Incarnation, MemberRow, Membership } from "../../platform/node/client/membership.ts";
+import { incarnationName } from "../../platform/node/client/membership.ts";
+import { addressName } from "../../platform/node/drivers/network.ts";
+import { type MemberAddress, type MemberName, memberAddress, memberName } from "../terminal/parse.ts";
+import { etcdFailure } from "./failure.ts";
 
 /** A second incarnation of a node that is a member already has its incarnation above these bits of its number. */
 const ID_VALUES = 256;

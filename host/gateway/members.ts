@@ -1,14 +1,14 @@
 /** etcd's Cluster service: the members, and changes of them. */
 import { status, type UntypedServiceImplementation } from "@grpc/grpc-js";
-import { UNREACHABLE } from "../../core/reasons";
-import type { Membership, Newcomer } from "../../platform/node/client/membership";
-import { addressNumber } from "../../platform/node/drivers/network";
-import { Administration } from "../admin/administration";
-import { resolveMember } from "../connect/target";
-import type { Backend } from "./backend";
-import { unary } from "./calls";
-import { Failure, failureOf } from "./failure";
-import { memberMessage, memberOf, nodeAt } from "./member-urls";
+import { UNREACHABLE } from "../../core/reasons.ts";
+import type { Membership, Newcomer } from "../../platform/node/client/membership.ts";
+import { addressNumber } from "../../platform/node/drivers/network.ts";
+import { Administration } from "../admin/administration.ts";
+import { resolveMember } from "../connect/target.ts";
+import type { Backend } from "./backend.ts";
+import { unary } from "./calls.ts";
+import { Failure, failureOf } from "./failure.ts";
+import { memberMessage, memberOf, nodeAt } from "./member-urls.ts";
 
 interface AddRequest {
 	readonly peerURLs: readonly string[];

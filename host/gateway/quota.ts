@@ -1,6 +1,6 @@
 /** Bounds what clients make the gateway keep, so that a client without measure leaves room for the others. */
 import { status } from "@grpc/grpc-js";
-import { Failure } from "./failure";
+import { Failure } from "./failure.ts";
 
 /** The last quarter is for holders of fewer than this. */
 const FEW = 16;

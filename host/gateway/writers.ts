@@ -2,9 +2,9 @@
  * Clients for writes. A session has a window of 16 writes, so most of the time one is enough for all callers.
  */
 import { status } from "@grpc/grpc-js";
-import { WINDOW } from "../../core/command";
-import { BalsaClient, type ClientOptions } from "../../platform/node/client/client";
-import { etcdFailure } from "./failure";
+import { WINDOW } from "../../core/command.ts";
+import { BalsaClient, type ClientOptions } from "../../platform/node/client/client.ts";
+import { etcdFailure } from "./failure.ts";
 
 /** A cluster of profile M has 24 sessions for all its clients, and one of profile S has 8. */
 const WRITERS_MAX = 4;

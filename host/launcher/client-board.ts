@@ -1,18 +1,18 @@
 /** Gives the emulated client board of `--client` what `balsa adopt --client` gives a chip: a client key, and the members' addresses. */
 import { randomBytes } from "node:crypto";
-import { DONE } from "../../core/reasons";
-import { MAY_READ, MAY_WRITE, SALT_BYTES } from "../../core/replica/kv/users";
-import { keyOfUser } from "../../core/secure/keys";
-import { CONTACTS, ENROLMENT, enrolmentText } from "../../firmware/application/client/enrolment";
-import { BalsaClient } from "../../platform/node/client/client";
-import { NODE_CIPHER } from "../../platform/node/drivers/cipher";
-import { clusterIdText } from "../../platform/node/drivers/cluster-id";
-import { readSecretFile } from "../../platform/node/files/secret-file";
-import { encode, freeId, keyOf, usersOf } from "../admin/user-records";
-import type { Texts } from "../emulator/settings-file";
-import type { ClusterState } from "../emulator/state";
-import { MEMBER_PORT } from "../emulator/switch/addresses";
-import { failureOf } from "../terminal/exit";
+import { DONE } from "../../core/reasons.ts";
+import { MAY_READ, MAY_WRITE, SALT_BYTES } from "../../core/replica/kv/users.ts";
+import { keyOfUser } from "../../core/secure/keys.ts";
+import { CONTACTS, ENROLMENT, enrolmentText } from "../../firmware/application/client/enrolment.ts";
+import { BalsaClient } from "../../platform/node/client/client.ts";
+import { NODE_CIPHER } from "../../platform/node/drivers/cipher.ts";
+import { clusterIdText } from "../../platform/node/drivers/cluster-id.ts";
+import { readSecretFile } from "../../platform/node/files/secret-file.ts";
+import { encode, freeId, keyOf, usersOf } from "../admin/user-records.ts";
+import type { Texts } from "../emulator/settings-file.ts";
+import type { ClusterState } from "../emulator/state.ts";
+import { MEMBER_PORT } from "../emulator/switch/addresses.ts";
+import { failureOf } from "../terminal/exit.ts";
 
 /** Its name in `balsa user list`. Each start replaces the key of that name. */
 const NAME = "emulated-client";

@@ -1,14 +1,14 @@
 /** The profile of a local cluster, which the flash of its boards shows. */
 import { existsSync, readdirSync } from "node:fs";
 import { join, relative } from "node:path";
-import { readLimited } from "../../platform/node/files/limited-file";
-import { profileOfFile } from "../../platform/node/member/profile";
-import { Refusal } from "../../platform/node/refusal";
-import type { LocalProfile } from "../build/board-options";
-import { FLASH_FILE_BYTES } from "../emulator/flash-file";
-import { awaitsAdoptionIn } from "../emulator/identity";
-import type { Project } from "../emulator/project";
-import { formatOf, OLD_FORMAT } from "../migration/old-member";
+import { readLimited } from "../../platform/node/files/limited-file.ts";
+import { profileOfFile } from "../../platform/node/member/profile.ts";
+import { Refusal } from "../../platform/node/refusal.ts";
+import type { LocalProfile } from "../build/board-options.ts";
+import { FLASH_FILE_BYTES } from "../emulator/flash-file.ts";
+import { awaitsAdoptionIn } from "../emulator/identity.ts";
+import type { Project } from "../emulator/project.ts";
+import { formatOf, OLD_FORMAT } from "../migration/old-member.ts";
 
 /**
  * @param wanted what the user has asked for, if anything

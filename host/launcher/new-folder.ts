@@ -1,10 +1,10 @@
 /** Keeps a new cluster out of a folder whose files it would destroy. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { Refusal } from "../../platform/node/refusal";
-import { hasCluster } from "../emulator/project";
-import { readState, statePath } from "../emulator/state";
-import { consolesIn } from "../emulator/terminal";
+import { Refusal } from "../../platform/node/refusal.ts";
+import { hasCluster } from "../emulator/project.ts";
+import { readState, statePath } from "../emulator/state.ts";
+import { consolesIn } from "../emulator/terminal.ts";
 
 /** @param isBlank the key of `balsa adopt` will replace that of the folder @throws Refusal EXISTS */
 export function checkNewFolder(folder: string, isBlank: boolean): void {

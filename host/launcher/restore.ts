@@ -1,13 +1,13 @@
 /** `--restore`: a new local cluster begins with the state of a backup. */
-import { BUILD, speaks } from "../../core/raft/data/levels";
-import { restoredRevision } from "../../platform/node/member/first-revision";
-import type { Profile } from "../../platform/node/member/profile";
-import { lastIndexOf, restoredImage, storeOf } from "../../platform/node/member/restored-image";
-import { Refusal } from "../../platform/node/refusal";
-import { withoutExpired } from "../admin/backup/expired";
-import { readBackupFile, restoreNumbers } from "../admin/backup/file";
-import type { FirstImage } from "../emulator/local-cluster";
-import { hasCluster } from "../emulator/project";
+import { BUILD, speaks } from "../../core/raft/data/levels.ts";
+import { restoredRevision } from "../../platform/node/member/first-revision.ts";
+import type { Profile } from "../../platform/node/member/profile.ts";
+import { lastIndexOf, restoredImage, storeOf } from "../../platform/node/member/restored-image.ts";
+import { Refusal } from "../../platform/node/refusal.ts";
+import { withoutExpired } from "../admin/backup/expired.ts";
+import { readBackupFile, restoreNumbers } from "../admin/backup/file.ts";
+import type { FirstImage } from "../emulator/local-cluster.ts";
+import { hasCluster } from "../emulator/project.ts";
 
 /**
  * @param path of the backup

@@ -1,11 +1,11 @@
 /** The options of `npm start` and `balsa start`. */
 import { type Command, Option } from "commander";
-import { PROFILE_M } from "../../core/limits";
-import { WRONG_DATE_HELP } from "../../platform/node/member/first-revision";
-import { type TimeoutsName, timeoutsOption } from "../admin/timeouts";
-import { INTERPRETER_HELP, LOCAL_PROFILES, type LocalProfile } from "../build/board-options";
-import { CLUSTER_FOLDER } from "../emulator/state";
-import { integer } from "../terminal/parse";
+import { PROFILE_M } from "../../core/limits.ts";
+import { WRONG_DATE_HELP } from "../../platform/node/member/first-revision.ts";
+import { type TimeoutsName, timeoutsOption } from "../admin/timeouts.ts";
+import { INTERPRETER_HELP, LOCAL_PROFILES, type LocalProfile } from "../build/board-options.ts";
+import { CLUSTER_FOLDER } from "../emulator/state.ts";
+import { integer } from "../terminal/parse.ts";
 
 export interface StartOptions {
 	readonly app?: string;

@@ -3,10 +3,10 @@
  * would win an election among the given files has every committed entry (Raft §5.4), and as the leader it would commit
  * the rest of its log too.
  */
-import { isVoting } from "../../core/configuration";
-import { holdsMore } from "../../core/replica/recover";
-import type { Incarnation } from "../../platform/node/client/membership";
-import type { OldMember } from "./old-member";
+import { isVoting } from "../../core/configuration.ts";
+import { holdsMore } from "../../core/replica/recover.ts";
+import type { Incarnation } from "../../platform/node/client/membership.ts";
+import type { OldMember } from "./old-member.ts";
 
 export type Elector = Omit<OldMember, "snapshot" | "entries" | "clusterHigh" | "clusterLow">;
 

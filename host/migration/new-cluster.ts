@@ -4,20 +4,20 @@
  * so a repeated migration makes the same bytes.
  */
 import { join } from "node:path";
-import { assert } from "../../core/assert";
-import { Configuration, isVoting, isWitness, ROLE_NONE } from "../../core/configuration";
-import type { Secret } from "../../core/journal/secret";
-import { bytesWriter } from "../../platform/node/files/durable-file";
-import { secretText } from "../../platform/node/files/secret-file";
-import { flashPath } from "../../platform/node/member/member";
-import type { Profile } from "../../platform/node/member/profile";
-import { imageWith, type StoreState, storeOf } from "../../platform/node/member/restored-image";
-import { Refusal } from "../../platform/node/refusal";
-import { writePartition } from "../emulator/flash-file";
-import { type BoardIncarnation, boardsOf, type ClusterIdentity } from "../emulator/identity";
-import { readNote } from "./old-files";
-import type { OldMember } from "./old-member";
-import type { NewFile } from "./whole-folder";
+import { assert } from "../../core/assert.ts";
+import { Configuration, isVoting, isWitness, ROLE_NONE } from "../../core/configuration.ts";
+import type { Secret } from "../../core/journal/secret.ts";
+import { bytesWriter } from "../../platform/node/files/durable-file.ts";
+import { secretText } from "../../platform/node/files/secret-file.ts";
+import { flashPath } from "../../platform/node/member/member.ts";
+import type { Profile } from "../../platform/node/member/profile.ts";
+import { imageWith, type StoreState, storeOf } from "../../platform/node/member/restored-image.ts";
+import { Refusal } from "../../platform/node/refusal.ts";
+import { writePartition } from "../emulator/flash-file.ts";
+import { type BoardIncarnation, boardsOf, type ClusterIdentity } from "../emulator/identity.ts";
+import { readNote } from "./old-files.ts";
+import type { OldMember } from "./old-member.ts";
+import type { NewFile } from "./whole-folder.ts";
 
 interface NewCluster {
 	/** The member whose log won. */

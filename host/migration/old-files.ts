@@ -1,13 +1,13 @@
 /** Finds and reads the flash files of an old cluster. It opens nothing for writing. */
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { incarnationName } from "../../platform/node/client/membership";
-import { clusterIdText } from "../../platform/node/drivers/cluster-id";
-import { Refusal } from "../../platform/node/refusal";
-import { isAlive } from "../emulator/state";
-import { readText } from "../system/text-file";
-import { Unreadable } from "./items";
-import { formatOf, OLD_FORMAT, type OldMember, readOldMember } from "./old-member";
+import { incarnationName } from "../../platform/node/client/membership.ts";
+import { clusterIdText } from "../../platform/node/drivers/cluster-id.ts";
+import { Refusal } from "../../platform/node/refusal.ts";
+import { isAlive } from "../emulator/state.ts";
+import { readText } from "../system/text-file.ts";
+import { Unreadable } from "./items.ts";
+import { formatOf, OLD_FORMAT, type OldMember, readOldMember } from "./old-member.ts";
 
 export interface OldFile extends OldMember {
 	readonly path: string;

@@ -8,8 +8,8 @@
  *
  * `previous` is the CRC of the header before, and `link` that of the last record in the sector before.
  */
-import { crc32c } from "../../core/bytes";
-import { Unreadable } from "./items";
+import { crc32c } from "../../core/bytes.ts";
+import { Unreadable } from "./items.ts";
 
 export interface OldEntry {
 	readonly type: number;

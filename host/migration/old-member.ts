@@ -7,14 +7,14 @@
  *                | 20 size | 24 sector size | 28 1 for a witness | 60 CRC
  *   snapshot     0 "BSNP" | 8 sequence | 12 index u48 | 20 term | 24 size | 28 CRC of the stream | 60 CRC | 64 stream
  */
-import { crc32c } from "../../core/bytes";
-import { Configuration } from "../../core/configuration";
-import { ENTRY_CONFIGURATION } from "../../core/entry";
-import { type Identity, identitySeed } from "../../core/journal/identity";
-import { ConfigurationCodec } from "../../core/wire/configuration";
-import { MEMBERS_MAX } from "../../platform/node/client/membership";
-import { type Item, itemsOf, Unreadable } from "./items";
-import { isSealed, type OldEntry, OldLog } from "./old-log";
+import { crc32c } from "../../core/bytes.ts";
+import { Configuration } from "../../core/configuration.ts";
+import { ENTRY_CONFIGURATION } from "../../core/entry.ts";
+import { type Identity, identitySeed } from "../../core/journal/identity.ts";
+import { ConfigurationCodec } from "../../core/wire/configuration.ts";
+import { MEMBERS_MAX } from "../../platform/node/client/membership.ts";
+import { type Item, itemsOf, Unreadable } from "./items.ts";
+import { isSealed, type OldEntry, OldLog } from "./old-log.ts";
 
 export interface OldMember extends Identity {
 	readonly isWitness: boolean;

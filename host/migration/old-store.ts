@@ -9,11 +9,11 @@
  *              [PUT, session, sequence, key, value]    [DELETE, session, sequence, key]
  *              [COMPARE_AND_PUT, session, sequence, expected, key, value]
  */
-import { ENTRY_COMMAND } from "../../core/entry";
-import type { Pair } from "../../platform/node/client/answers";
-import type { StoreState } from "../../platform/node/member/restored-image";
-import { type Item, itemsOf, Unreadable } from "./items";
-import type { OldMember } from "./old-member";
+import { ENTRY_COMMAND } from "../../core/entry.ts";
+import type { Pair } from "../../platform/node/client/answers.ts";
+import type { StoreState } from "../../platform/node/member/restored-image.ts";
+import { type Item, itemsOf, Unreadable } from "./items.ts";
+import type { OldMember } from "./old-member.ts";
 
 const SNAPSHOT_VERSION = 1;
 const REGISTER = 1;

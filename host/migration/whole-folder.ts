@@ -2,9 +2,9 @@
 import { randomBytes } from "node:crypto";
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { makeFolder, realPath, syncFolder, writeWhole } from "../../platform/node/files/durable-file";
-import { Refusal } from "../../platform/node/refusal";
-import { FLASH_FILE_BYTES } from "../emulator/flash-file";
+import { makeFolder, realPath, syncFolder, writeWhole } from "../../platform/node/files/durable-file.ts";
+import { Refusal } from "../../platform/node/refusal.ts";
+import { FLASH_FILE_BYTES } from "../emulator/flash-file.ts";
 
 export interface NewFile {
 	/** From the folder on. */

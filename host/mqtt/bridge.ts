@@ -1,20 +1,20 @@
 /** `balsa mqtt`: wires the cluster to the broker. Only this command loads the MQTT library. */
-import { FORBIDDEN } from "../../core/reasons";
-import { type BalsaClient, withPrefix } from "../../platform/node/client/client";
-import { clusterIdText } from "../../platform/node/drivers/cluster-id";
-import type { Target } from "../connect/target";
-import { Health } from "../entities/health";
-import { Leases } from "../entities/jobs";
-import { boardNamesAmong, type Declaration, entitiesAmong } from "../entities/model";
-import { Writer } from "../entities/writer";
-import { failureOf } from "../terminal/exit";
-import { Broker, type BrokerOptions, type State } from "./broker";
-import { type Command, Commands } from "./commands";
-import { Discovery } from "./discovery";
-import { follow, pause } from "./follow";
-import { Publisher } from "./publisher";
-import { Retained } from "./retained";
-import { Topics } from "./topics";
+import { FORBIDDEN } from "../../core/reasons.ts";
+import { type BalsaClient, withPrefix } from "../../platform/node/client/client.ts";
+import { clusterIdText } from "../../platform/node/drivers/cluster-id.ts";
+import type { Target } from "../connect/target.ts";
+import { Health } from "../entities/health.ts";
+import { Leases } from "../entities/jobs.ts";
+import { boardNamesAmong, type Declaration, entitiesAmong } from "../entities/model.ts";
+import { Writer } from "../entities/writer.ts";
+import { failureOf } from "../terminal/exit.ts";
+import { Broker, type BrokerOptions, type State } from "./broker.ts";
+import { type Command, Commands } from "./commands.ts";
+import { Discovery } from "./discovery.ts";
+import { follow, pause } from "./follow.ts";
+import { Publisher } from "./publisher.ts";
+import { Retained } from "./retained.ts";
+import { Topics } from "./topics.ts";
 
 export interface BridgeOptions extends Pick<BrokerOptions, "url" | "login" | "replacedCluster" | "say" | "warn"> {
 	readonly topic: string;

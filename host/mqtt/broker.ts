@@ -5,13 +5,13 @@
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { connect, type IClientOptions, type IConnackPacket, type MqttClient, ReasonCodes } from "mqtt";
-import { CommandFailure, refused } from "../terminal/exit";
-import type { Command } from "./commands";
-import { measureDelay } from "./delay";
-import { pause } from "./follow";
-import type { Retained } from "./retained";
-import { PING, Rival, type RivalOptions } from "./rival";
-import { EXPIRY_SECONDS } from "./topics";
+import { CommandFailure, refused } from "../terminal/exit.ts";
+import type { Command } from "./commands.ts";
+import { measureDelay } from "./delay.ts";
+import { pause } from "./follow.ts";
+import type { Retained } from "./retained.ts";
+import { PING, Rival, type RivalOptions } from "./rival.ts";
+import { EXPIRY_SECONDS } from "./topics.ts";
 
 export type Login = Pick<IClientOptions, "username" | "password" | "ca" | "cert" | "key">;
 

@@ -1,9 +1,9 @@
 /** Turns the messages on command topics into writes. */
 
-import { checkCommand } from "../../application/page/entity";
-import type { Entity } from "../entities/model";
-import type { Writer } from "../entities/writer";
-import { keyAt, levelsOf } from "./topics";
+import { checkCommand } from "../../application/page/entity.ts";
+import type { Entity } from "../entities/model.ts";
+import type { Writer } from "../entities/writer.ts";
+import { keyAt, levelsOf } from "./topics.ts";
 
 export interface Command {
 	/** The levels of the topic that name the key. */

@@ -1,12 +1,12 @@
 /** The messages by which Home Assistant discovers the cluster: https://www.home-assistant.io/integrations/mqtt/ */
 
-import { isSensor } from "../../application/page/entity";
-import { PRESS } from "../../application/recipes/press";
-import { QUANTITIES } from "../entities/device-classes";
-import type { BoardNames, Entity } from "../entities/model";
-import { VERSION } from "../paths";
-import { escaped } from "../terminal/terminal-text";
-import { EXPIRY_SECONDS, idOf, type Topics } from "./topics";
+import { isSensor } from "../../application/page/entity.ts";
+import { PRESS } from "../../application/recipes/press.ts";
+import { QUANTITIES } from "../entities/device-classes.ts";
+import type { BoardNames, Entity } from "../entities/model.ts";
+import { VERSION } from "../paths.ts";
+import { escaped } from "../terminal/terminal-text.ts";
+import { EXPIRY_SECONDS, idOf, type Topics } from "./topics.ts";
 
 export type Message = readonly [topic: string, payload: string | Uint8Array];
 

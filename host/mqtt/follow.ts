@@ -1,9 +1,9 @@
 /** Follows the keys under a prefix through every outage of the cluster. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { DONE } from "../../core/reasons";
-import { type BalsaClient, type Pair, type WatchEvent, withPrefix } from "../../platform/node/client/client";
-import { NO_PLACE } from "../../platform/node/client/watch";
-import { failureOf } from "../terminal/exit";
+import { DONE } from "../../core/reasons.ts";
+import { type BalsaClient, type Pair, type WatchEvent, withPrefix } from "../../platform/node/client/client.ts";
+import { NO_PLACE } from "../../platform/node/client/watch.ts";
+import { failureOf } from "../terminal/exit.ts";
 
 export interface Follower {
 	/** Called with all keys under the prefix, which replace those of earlier calls. */

@@ -1,15 +1,15 @@
 /** Turns the keys, the jobs and the health of the boards into retained messages. */
 
-import { outputReading } from "../../application/record/value";
-import { isHidden, possibleLease } from "../../core/client/keys";
-import { etcdNameOf } from "../../core/client/recipes/line";
-import type { Pair, WatchEvent } from "../../platform/node/client/client";
-import type { Checkup } from "../entities/health";
-import { frontOf, type Job, jobsOf, type Leases } from "../entities/jobs";
-import { type Entity, isProgramFailure } from "../entities/model";
-import type { Discovery, Message } from "./discovery";
-import type { Retained } from "./retained";
-import type { Topics } from "./topics";
+import { outputReading } from "../../application/record/value.ts";
+import { isHidden, possibleLease } from "../../core/client/keys.ts";
+import { etcdNameOf } from "../../core/client/recipes/line.ts";
+import type { Pair, WatchEvent } from "../../platform/node/client/client.ts";
+import type { Checkup } from "../entities/health.ts";
+import { frontOf, type Job, jobsOf, type Leases } from "../entities/jobs.ts";
+import { type Entity, isProgramFailure } from "../entities/model.ts";
+import type { Discovery, Message } from "./discovery.ts";
+import type { Retained } from "./retained.ts";
+import type { Topics } from "./topics.ts";
 
 /**
  * A job without a holder keeps its topic, so that Home Assistant can raise an alarm. The number of such topics is limited,

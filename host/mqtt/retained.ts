@@ -2,7 +2,7 @@
  * What the broker should retain, and which topics may differ from that. It keeps only the latest payload of a topic, so a
  * broker that is slow or away costs no memory.
  */
-import type { Message } from "./discovery";
+import type { Message } from "./discovery.ts";
 
 /** An empty payload removes a retained message. */
 const NOTHING = Buffer.alloc(0);

@@ -7,10 +7,10 @@
  * The answer names the cluster, and `topics.clusterId` names it while no bridge runs.
  */
 import type { MqttClient } from "mqtt";
-import { parseClusterId } from "../../platform/node/drivers/cluster-id";
-import { type CommandFailure, refused } from "../terminal/exit";
-import { pause } from "./follow";
-import type { Topics } from "./topics";
+import { parseClusterId } from "../../platform/node/drivers/cluster-id.ts";
+import { type CommandFailure, refused } from "../terminal/exit.ts";
+import { pause } from "./follow.ts";
+import type { Topics } from "./topics.ts";
 
 export const PING = "ping";
 export const PONG = "pong";

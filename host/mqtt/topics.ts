@@ -1,5 +1,5 @@
 /** The names of the bridge's topics. Each key has exactly one spelling, so no key reaches the topic of another. */
-import { textOf } from "../terminal/parse";
+import { textOf } from "../terminal/parse.ts";
 
 /** How long the topics that say that all is well outlive their last renewal. */
 export const EXPIRY_SECONDS = 60;

@@ -1,7 +1,7 @@
 /** Sends a post as platform/moddable/alerts/post.c does, for emulated boards and for members that are processes. */
 import { request as plain } from "node:http";
 import { request as secure } from "node:https";
-import { NO_CONNECTION, NO_STATUS, NO_TLS, NO_URL, type Poster, UNDER_WAY } from "../../application/alerts/post";
+import { NO_CONNECTION, NO_STATUS, NO_TLS, NO_URL, type Poster, UNDER_WAY } from "../../application/alerts/post.ts";
 
 const TIMEOUT_MS = 10_000;
 const HEADERS = {

@@ -1,5 +1,5 @@
 /** Runs a tool with a time limit. The tool ends with this process, and its output is kept for error messages. */
-import { spawnTied } from "./tied";
+import { spawnTied } from "./tied.ts";
 
 /** Number of characters that are kept from the end of the output. */
 const OUTPUT_MAX = 1_000_000;

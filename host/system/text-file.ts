@@ -1,6 +1,6 @@
 /** Reads whole files of text, each kind with its limit (docs/troubleshooting.md#files-and-their-limits). */
-import { readLimited } from "../../platform/node/files/limited-file";
-import { utf8Text } from "../../platform/node/files/utf8";
+import { readLimited } from "../../platform/node/files/limited-file.ts";
+import { utf8Text } from "../../platform/node/files/utf8.ts";
 
 /** For manifests, and for what Balsa notes of a cluster or a build. */
 export const JSON_BYTES_MAX = 1024 * 1024;

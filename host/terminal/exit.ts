@@ -1,6 +1,6 @@
 /** Exit codes of the command, and the error that ends it. */
-import { PROFILE_F, PROFILE_M } from "../../core/limits";
-import { OUTCOME_UNKNOWN, reasonName } from "../../core/reasons";
+import { PROFILE_F, PROFILE_M } from "../../core/limits.ts";
+import { OUTCOME_UNKNOWN, reasonName } from "../../core/reasons.ts";
 
 export const EXIT_DONE = 0;
 /** Refused: nothing happened. stderr has the error's name. */

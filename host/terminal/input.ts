@@ -1,7 +1,7 @@
 import { fstatSync, statSync } from "node:fs";
 import { devNull } from "node:os";
 import { isatty } from "node:tty";
-import { readAtMost } from "../../platform/node/files/limited-file";
+import { readAtMost } from "../../platform/node/files/limited-file.ts";
 
 /** The source of values for a command; tests can replace it. */
 export interface Input {

@@ -8,14 +8,14 @@ import {
 	LEVEL_NOT_SPOKEN,
 	OUTCOME_UNKNOWN,
 	reasonName,
-} from "../../core/reasons";
-import { AGE_UNKNOWN } from "../../core/wire/client-messages";
-import type { Answer, CountAnswer, Pair, RangeAnswer } from "../../platform/node/client/client";
-import type { Operation, TransactionAnswer } from "../../platform/node/client/transaction/command";
-import { CommandFailure, EXIT_UNKNOWN, failureOf } from "./exit";
-import type { Output } from "./output";
-import { hexOf, textOf } from "./parse";
-import { escaped } from "./terminal-text";
+} from "../../core/reasons.ts";
+import { AGE_UNKNOWN } from "../../core/wire/client-messages.ts";
+import type { Answer, CountAnswer, Pair, RangeAnswer } from "../../platform/node/client/client.ts";
+import type { Operation, TransactionAnswer } from "../../platform/node/client/transaction/command.ts";
+import { CommandFailure, EXIT_UNKNOWN, failureOf } from "./exit.ts";
+import type { Output } from "./output.ts";
+import { hexOf, textOf } from "./parse.ts";
+import { escaped } from "./terminal-text.ts";
 
 export { escaped };
 

@@ -1,5 +1,5 @@
 import { writeSync } from "node:fs";
-import { inert } from "./terminal-text";
+import { inert } from "./terminal-text.ts";
 
 /** The output of a command; tests can replace it. */
 export interface Output {

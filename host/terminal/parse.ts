@@ -1,7 +1,7 @@
 /** Parses values of the command line. A wrong value gets a one-line message before the command does anything. */
 import { isIPv4 } from "node:net";
 import { InvalidArgumentError } from "commander";
-import { type ClusterId, parseClusterId } from "../../platform/node/drivers/cluster-id";
+import { type ClusterId, parseClusterId } from "../../platform/node/drivers/cluster-id.ts";
 
 /** A member as the command line names it. */
 export interface MemberAddress {

@@ -1,5 +1,5 @@
 /** Keys, values and names come from other people. A terminal must show them, and not obey them. */
-import { textOf } from "./parse";
+import { textOf } from "./parse.ts";
 
 /** Control characters, and those that break a line or turn the direction of its text. */
 const ACTIVE = /[\p{Cc}\p{Bidi_Control}\p{Zl}\p{Zp}]/gu;

@@ -4,10 +4,10 @@
  * CCM (RFC 3610) on the block function of aes.ts. It does not run in constant time: never use it for real keys.
  */
 import { hash } from "node:crypto";
-import { type Cipher, KEY_BYTES, NONCE_BYTES, SEAL_TAG_BYTES } from "../../core/ports";
-import { check, compare, copy } from "../../core/twin/ranges";
-import { NODE_CIPHER } from "../../platform/node/drivers/cipher";
-import { encrypt, roundKeysOf } from "./aes";
+import { type Cipher, KEY_BYTES, NONCE_BYTES, SEAL_TAG_BYTES } from "../../core/ports.ts";
+import { check, compare, copy } from "../../core/twin/ranges.ts";
+import { NODE_CIPHER } from "../../platform/node/drivers/cipher.ts";
+import { encrypt, roundKeysOf } from "./aes.ts";
 
 const BLOCK_BYTES = 16;
 const PAD_BYTES = 64;

@@ -1,16 +1,16 @@
 /** The boards of a test that are only clients. Each gets its key and its settings as from `balsa adopt --client`. */
 
-import type { promise } from "../../application/calls/promised";
-import { checkOptions, checkRange } from "../../application/runtime/data";
-import { MAY_READ, MAY_WRITE, SALT_BYTES } from "../../core/replica/kv/users";
-import { keyOfUser } from "../../core/secure/keys";
-import { CONTACTS, ENROLMENT, enrolmentText } from "../../firmware/application/client/enrolment";
-import { parseJoiner } from "../../firmware/board/identity";
-import { parseKey } from "../../firmware/board/key";
-import { NODE_CIPHER } from "../../platform/node/drivers/cipher";
-import { checkLengths, encode, keyOf } from "../admin/user-records";
-import type { Board } from "./board";
-import { libraryOf, type ProfileName } from "./library";
+import type { promise } from "../../application/calls/promised.ts";
+import { checkOptions, checkRange } from "../../application/runtime/data.ts";
+import { MAY_READ, MAY_WRITE, SALT_BYTES } from "../../core/replica/kv/users.ts";
+import { keyOfUser } from "../../core/secure/keys.ts";
+import { CONTACTS, ENROLMENT, enrolmentText } from "../../firmware/application/client/enrolment.ts";
+import { parseJoiner } from "../../firmware/board/identity.ts";
+import { parseKey } from "../../firmware/board/key.ts";
+import { NODE_CIPHER } from "../../platform/node/drivers/cipher.ts";
+import { checkLengths, encode, keyOf } from "../admin/user-records.ts";
+import type { Board } from "./board.ts";
+import { libraryOf, type ProfileName } from "./library.ts";
 
 /** The id of the first client board. It keeps their addresses clear of the members' addresses. */
 export const FIRST_CLIENT = 101;

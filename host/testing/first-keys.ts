@@ -1,7 +1,7 @@
 /** The keys with which a test begins. Boards without the program store them, and each run starts on a copy of their flash. */
-import type { Board } from "./board";
-import type { Chip } from "./esp32/chip";
-import type { Time } from "./page";
+import type { Board } from "./board.ts";
+import type { Chip } from "./esp32/chip.ts";
+import type { Time } from "./page.ts";
 
 export type Keys = Readonly<Record<string, string | Uint8Array>>;
 

@@ -6,9 +6,9 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { compileFunction } from "node:vm";
-import { ROOT } from "../paths";
-import { QUICK_CIPHER } from "./cipher";
-import { compileFirmware, type Modules } from "./esp32/firmware";
+import { ROOT } from "../paths.ts";
+import { QUICK_CIPHER } from "./cipher.ts";
+import { compileFirmware, type Modules } from "./esp32/firmware.ts";
 
 export type ProfileName = "A" | "M" | "F";
 /** The profile of a member, or the firmware of a board that is only a client. */

@@ -5,7 +5,7 @@ import {
 	type Platform,
 	type SerialDevice,
 	Wiring,
-} from "../../platform/simulated/wiring";
+} from "../../platform/simulated/wiring.ts";
 
 /** What becomes of a device's answer. On I2C, it can only be lost. */
 type Mishap = "lost" | "late" | "split" | "truncated";

@@ -1,6 +1,6 @@
 /** The Wi-Fi network of a test, which can be split, and can lose and delay datagrams. */
-import type { Board, Link } from "./board";
-import { Air, type Antenna, type Datagram, TICK_MS } from "./esp32/air";
+import type { Board, Link } from "./board.ts";
+import { Air, type Antenna, type Datagram, TICK_MS } from "./esp32/air.ts";
 
 /** How late a datagram comes at most, in a network that loses some. */
 const DELAY_MS_MAX = 1500;

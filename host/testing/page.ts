@@ -1,9 +1,9 @@
 /** The boards' own page in a test. */
-import { clusterKeysOf } from "../../application/member/roster";
-import { LINKS_KEY, type State, tokensOf } from "../../application/page/protocol";
-import { outputReading } from "../../application/record/value";
-import { CURRENT } from "../../core/secure/keys";
-import type { Board } from "./board";
+import { clusterKeysOf } from "../../application/member/roster.ts";
+import { LINKS_KEY, type State, tokensOf } from "../../application/page/protocol.ts";
+import { outputReading } from "../../application/record/value.ts";
+import { CURRENT } from "../../core/secure/keys.ts";
+import type { Board } from "./board.ts";
 
 /** Longer than an election takes. */
 const PATIENCE_MS = 10_000;

@@ -5,8 +5,8 @@ import { dirname, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { compileFunction } from "node:vm";
 import { type BuildOptions, build } from "esbuild";
-import { BOARD_MODULES, bootOf, driversBeside, type Exported, resolving } from "../build/board-modules";
-import type { Probed, probed } from "./language/probes";
+import { BOARD_MODULES, bootOf, driversBeside, type Exported, resolving } from "../build/board-modules.ts";
+import type { Probed, probed } from "./language/probes.ts";
 
 /** By name: the modules that the board provides, as namespaces. */
 type Provided = Readonly<Record<string, Readonly<Record<string, unknown>>>>;

@@ -1,7 +1,7 @@
 /** Lets the promises of a simulated board run in its own turn, and catches their rejections. */
 import { setImmediate } from "node:timers/promises";
 import { promiseHooks } from "node:v8";
-import { noteSettled, passRejection } from "./library";
+import { noteSettled, passRejection } from "./library.ts";
 
 /** Counts the promises that are made or settled. Most turns do neither, and need not wait for `settled`, which is slow. */
 export const promises = { changes: 0 };

@@ -1,5 +1,5 @@
 /** The data partition `balsa` of an ESP32's flash. */
-import type { Flash } from "../../core/ports";
+import type { Flash } from "../../core/ports.ts";
 import { partitionErase, partitionOpen, partitionProgram, partitionRead, partitionSectorSize } from "./natives";
 
 /** As partitions.csv names it. */

@@ -1,6 +1,6 @@
 /** Memory of XS on an ESP32, for the status. The SDK counts allocations and collections in instrumented builds only. */
-import type { Gauges } from "../../core/ports";
-import { GAUGE_HEAP_BYTES, GAUGE_HEAP_FREE_MIN, GAUGE_HEAP_USED_BYTES, GAUGE_RESET_REASON } from "../../core/ports";
+import type { Gauges } from "../../core/ports.ts";
+import { GAUGE_HEAP_BYTES, GAUGE_HEAP_FREE_MIN, GAUGE_HEAP_USED_BYTES, GAUGE_RESET_REASON } from "../../core/ports.ts";
 import { freeBytes, heapBytes, heapUsedBytes, milliseconds, resetReason } from "./natives";
 
 /** To measure the heap takes a collection. So a flood of questions causes only one in this time. */

@@ -1,5 +1,5 @@
 /** Datagrams on an ESP32, over the UDP socket of datagram.c. They are copied from and to the caller's buffers. */
-import type { Network } from "../../core/ports";
+import type { Network } from "../../core/ports.ts";
 import {
 	datagramAddress,
 	datagramHear,

@@ -4,9 +4,9 @@
  */
 import WiFi from "embedded:network/interface/wifi";
 import Timer from "timer";
-import type { Radio } from "./backoff";
-import { CONNECTING, IDLE, Reconnector } from "./backoff";
-import { type Hints, Meeting } from "./meeting";
+import type { Radio } from "./backoff.ts";
+import { CONNECTING, IDLE, Reconnector } from "./backoff.ts";
+import { type Hints, Meeting } from "./meeting.ts";
 import { keepRadioAwake, milliseconds, radioAccessPoint, radioIsJoining, radioJoin, setNameServer } from "./natives";
 
 /** Time between steps without a network to join: there is nothing to do until `join` names one. */

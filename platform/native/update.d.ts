@@ -1,5 +1,5 @@
 /** Natives of the port `Firmware` (core/ports.ts has the documentation). None of them allocates. */
-import type { Firmware } from "../../core/ports";
+import type { Firmware } from "../../core/ports.ts";
 
 export const state: Firmware["state"];
 export const begin: Firmware["begin"];

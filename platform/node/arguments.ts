@@ -1,5 +1,5 @@
 /** Checks what an application gives to the client, before a call is queued. No message shows a text, which may be secret. */
-import { U48_MAX } from "../../core/command";
+import { U48_MAX } from "../../core/command.ts";
 
 /** A number is not one that its argument can have. A call answers BAD_REQUEST for it, with the message as `problem`. */
 export class BadNumber extends RangeError {}

@@ -1,5 +1,5 @@
 /** Random numbers of the emulated board. board/entropy.c says where they come from. */
-import type { Entropy } from "../../core/ports";
+import type { Entropy } from "../../core/ports.ts";
 import { random32 } from "./board";
 
 export class BoardEntropy implements Entropy {

@@ -1,5 +1,5 @@
 /** Balsa's partition on the emulated board: a file of the host, with the rules and the speed of NOR flash. */
-import type { Flash } from "../../core/ports";
+import type { Flash } from "../../core/ports.ts";
 import { flashErase, flashProgram, flashRead, flashSize } from "./board";
 
 /** As FLASH_SECTOR_BYTES in board/board.h. */

@@ -9,7 +9,7 @@ import {
 	GAUGE_RESET_REASON,
 	GAUGE_SLOTS_ALLOCATED,
 	type Gauges,
-} from "../../core/ports";
+} from "../../core/ports.ts";
 import {
 	CHUNK_BYTES_ALLOCATED,
 	CHUNK_BYTES_CAPACITY,

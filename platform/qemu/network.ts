@@ -1,5 +1,5 @@
 /** Datagrams on the emulated board, over lwIP's UDP. They are copied from and to the caller's buffers. */
-import type { Network } from "../../core/ports";
+import type { Network } from "../../core/ports.ts";
 import {
 	datagramAddress,
 	datagramHear,

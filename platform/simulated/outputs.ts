@@ -1,5 +1,5 @@
 /** The outputs of jobs on simulated pins, as platform/native/outputs.h drives them on a board. */
-import type { Wiring } from "./wiring";
+import type { Wiring } from "./wiring.ts";
 
 interface Pin {
 	readonly offLevel: number;

@@ -1,7 +1,7 @@
 /** The time server of simulated and emulated boards. It answers at once, under any name. */
-import type { TimeSocket } from "../../application/access/host";
-import { FRACTIONS_PER_MS, ORIGINATE_AT, SECONDS_BEFORE_1970, TRANSMIT_AT } from "../../application/time/sntp";
-import type { Platform } from "./wiring";
+import type { TimeSocket } from "../../application/access/host.ts";
+import { FRACTIONS_PER_MS, ORIGINATE_AT, SECONDS_BEFORE_1970, TRANSMIT_AT } from "../../application/time/sntp.ts";
+import type { Platform } from "./wiring.ts";
 
 /** Version 4, the mode of a server, and stratum 2. */
 const HEAD = 0x2402;

@@ -6,7 +6,7 @@
  * The modules are bundled with the program, so each boot has new ones, and a module that it does not import takes no memory.
  * They keep their state in plain objects and arrays, so that they can also be preloaded.
  */
-import type { Timers } from "./timers";
+import type { Timers } from "./timers.ts";
 
 /** A simulated I2C chip. An exception in one of its functions counts as a missing acknowledgement. */
 export interface I2CDevice {

@@ -1,13 +1,13 @@
 /** The cases of `npm run check -- moddable` that run the SDK's drivers of sensors. Each returns what is wrong. */
 import { mkdirSync, readdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { measureMemory } from "../../host/build/chip/memory";
-import { driversOf, needsC } from "../../host/build/drivers";
-import { setUpBoards } from "../../host/build/emulated/set-up";
-import { Boards, tryFaults } from "../../host/exports/testing";
-import { ROOT } from "../../host/paths";
+import { measureMemory } from "../../host/build/chip/memory.ts";
+import { driversOf, needsC } from "../../host/build/drivers.ts";
+import { setUpBoards } from "../../host/build/emulated/set-up.ts";
+import { Boards, tryFaults } from "../../host/exports/testing.ts";
+import { ROOT } from "../../host/paths.ts";
 import { writeEntryPoints } from "./package/entry-points.mjs";
-import { readingsOf, writeSensorProject } from "./sensors-page";
+import { readingsOf, writeSensorProject } from "./sensors-page.ts";
 
 const SENSORS = "modules/drivers/sensors";
 const [HEATER, FAN] = [18, 19];

@@ -5,11 +5,11 @@
  */
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { needsOf } from "../../host/build/completion/needs";
-import { checkModules } from "../../host/build/esp32/check";
-import { type Build, BuildFailed, buildIn, configure, run, withSdk } from "../../host/build/moddable/build";
-import { chipOf } from "../../host/build/moddable/chips";
-import { EXTRAS } from "../../host/build/moddable/extras";
+import { needsOf } from "../../host/build/completion/needs.ts";
+import { checkModules } from "../../host/build/esp32/check.ts";
+import { type Build, BuildFailed, buildIn, configure, run, withSdk } from "../../host/build/moddable/build.ts";
+import { chipOf } from "../../host/build/moddable/chips.ts";
+import { EXTRAS } from "../../host/build/moddable/extras.ts";
 import {
 	creationOf,
 	findDevice,
@@ -20,18 +20,18 @@ import {
 	findStack,
 	ownModules,
 	ownWarnings,
-} from "../../host/build/moddable/findings";
-import { contentsOf, readManifest } from "../../host/build/moddable/manifest";
-import { writePreload } from "../../host/build/moddable/preload";
-import { findUnchecked } from "../../host/build/moddable/release";
-import { writeSettings } from "../../host/build/moddable/sdkconfig";
-import { assignsFields } from "../../host/build/toolchain/plain-fields";
-import { ROOT } from "../../host/paths";
-import { npmCommand } from "../../host/terminal/npm-command";
-import { loadEach, measureExamples, testExamples } from "./check-drivers";
-import { judgeSize, linkedBytes } from "./image-sizes";
-import { addTools, BALSA, installPackage, NEW, PROJECTS, SENSORS, writeProject } from "./package/projects";
-import { compileForRiscv } from "./riscv";
+} from "../../host/build/moddable/findings.ts";
+import { contentsOf, readManifest } from "../../host/build/moddable/manifest.ts";
+import { writePreload } from "../../host/build/moddable/preload.ts";
+import { findUnchecked } from "../../host/build/moddable/release.ts";
+import { writeSettings } from "../../host/build/moddable/sdkconfig.ts";
+import { assignsFields } from "../../host/build/toolchain/plain-fields.ts";
+import { ROOT } from "../../host/paths.ts";
+import { npmCommand } from "../../host/terminal/npm-command.ts";
+import { loadEach, measureExamples, testExamples } from "./check-drivers.ts";
+import { judgeSize, linkedBytes } from "./image-sizes.ts";
+import { addTools, BALSA, installPackage, NEW, PROJECTS, SENSORS, writeProject } from "./package/projects.ts";
+import { compileForRiscv } from "./riscv.ts";
 
 const MANIFEST = join(ROOT, "manifest.json");
 const LIBRARY = join(ROOT, "firmware/manifests/manifest-library.json");

@@ -1,9 +1,9 @@
 /** `npm run build:translated`: writes the sources that `npm run build:esp32` builds, for an `mcconfig` of your own. */
 import { join, relative } from "node:path";
-import { readManifest } from "../../host/build/moddable/manifest";
-import { writeTranslated } from "../../host/build/moddable/translated";
-import { BUILD, ROOT } from "../../host/paths";
-import { npmCommand } from "../../host/terminal/npm-command";
+import { readManifest } from "../../host/build/moddable/manifest.ts";
+import { writeTranslated } from "../../host/build/moddable/translated.ts";
+import { BUILD, ROOT } from "../../host/paths.ts";
+import { npmCommand } from "../../host/terminal/npm-command.ts";
 
 npmCommand(
 	"build:translated",

@@ -3,15 +3,15 @@
  * with 3 without the SDKs.
  */
 import { basename, join } from "node:path";
-import { buildImage } from "../../host/build/esp32/firmware";
-import { BuildFailed, EXIT_NO_SDK, withSdk } from "../../host/build/moddable/build";
-import { findEspIdf, findSdk, whereSought } from "../../host/build/moddable/installed";
-import { findUnchecked, INSTALL_IDF } from "../../host/build/moddable/release";
-import { manifestOf, type Variant } from "../../host/build/moddable/sdkconfig";
-import { interpreterOption, targetCommand, valuesArgument } from "../../host/build/moddable/target-command";
-import { FLASH_BAUD, prepareEspIdf, shellPrefix } from "../../host/build/moddable/tools";
-import { checkValues } from "../../host/build/moddable/values";
-import { BUILD, ROOT } from "../../host/paths";
+import { buildImage } from "../../host/build/esp32/firmware.ts";
+import { BuildFailed, EXIT_NO_SDK, withSdk } from "../../host/build/moddable/build.ts";
+import { findEspIdf, findSdk, whereSought } from "../../host/build/moddable/installed.ts";
+import { findUnchecked, INSTALL_IDF } from "../../host/build/moddable/release.ts";
+import { manifestOf, type Variant } from "../../host/build/moddable/sdkconfig.ts";
+import { interpreterOption, targetCommand, valuesArgument } from "../../host/build/moddable/target-command.ts";
+import { FLASH_BAUD, prepareEspIdf, shellPrefix } from "../../host/build/moddable/tools.ts";
+import { checkValues } from "../../host/build/moddable/values.ts";
+import { BUILD, ROOT } from "../../host/paths.ts";
 
 const command = targetCommand(
 	"build:esp32",

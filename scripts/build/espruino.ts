@@ -3,9 +3,9 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { basename, join, relative } from "node:path";
 import { type PluginObject, transformSync } from "@babel/core";
 import { build, type Plugin, transform } from "esbuild";
-import { inlineConstants } from "../../host/build/toolchain/rewrite";
-import { BUILD, ROOT } from "../../host/paths";
-import { npmCommand } from "../../host/terminal/npm-command";
+import { inlineConstants } from "../../host/build/toolchain/rewrite.ts";
+import { BUILD, ROOT } from "../../host/paths.ts";
+import { npmCommand } from "../../host/terminal/npm-command.ts";
 
 const FOLDER = join(ROOT, "examples/espruino");
 const ENTRY = 'import { connect } from "./balsa"; EXPORTS.connect = connect;';
@@ -13,8 +13,8 @@ const ENTRY = 'import { connect } from "./balsa"; EXPORTS.connect = connect;';
 const REPLACEMENTS: Plugin = {
 	name: "replacements",
 	setup: ({ onResolve }) =>
-		onResolve({ filter: /\/(assert|crc32c|short-copy)$/ }, ({ path }) => ({
-			path: join(FOLDER, `${basename(path)}.ts`),
+		onResolve({ filter: /\/(assert|crc32c|short-copy)\.ts$/ }, ({ path }) => ({
+			path: join(FOLDER, basename(path)),
 		})),
 };
 

@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { build } from "esbuild";
-import { BUILD, ROOT } from "../../host/paths";
+import { BUILD, ROOT } from "../../host/paths.ts";
 
 const FOLDER = join(BUILD, "site", "flash");
 

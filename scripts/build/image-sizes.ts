@@ -3,8 +3,8 @@
  * rest is taken from the linked images of docs/internals/chip-memory.md, so growth of Balsa's C goes unnoticed.
  */
 import { readFileSync } from "node:fs";
-import type { Build } from "../../host/build/moddable/build";
-import { findLink } from "../../host/build/moddable/findings";
+import type { Build } from "../../host/build/moddable/build.ts";
+import { findLink } from "../../host/build/moddable/findings.ts";
 
 /** Each rest is 30,000 to 50,000 more than in those images, for another compiler. The large one has TLS and the page. */
 const SMALL_SLOT = { layout: "--flash 4", bytes: 1_835_008, restBytes: 1_060_000 };

@@ -2,8 +2,8 @@
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { type Build, BuildFailed, run } from "../../host/build/moddable/build";
-import { RISCV } from "../../host/build/toolchain/processors";
+import { type Build, BuildFailed, run } from "../../host/build/moddable/build.ts";
+import { RISCV } from "../../host/build/toolchain/processors.ts";
 
 /** The name of the compiler, or undefined if it is not installed. */
 export const RISCV_COMPILER = [`${RISCV.tools}gcc`].find((name) => spawnSync(name, ["--version"]).status === 0);

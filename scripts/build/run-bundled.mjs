@@ -3,7 +3,7 @@
  *
  *   node scripts/build/run-bundled.mjs PROGRAM.ts [ARGUMENT...]
  *
- * The loader compiles each file alone, so it cannot put the value of an imported constant in its place.
+ * Node.js compiles each file alone, so it cannot put the value of an imported constant in its place.
  */
 import { mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
@@ -41,8 +41,6 @@ async function make(program, bundle) {
 		metafile: true,
 		...FOR_NODE,
 		packages: "external",
-		// Only a bundler can follow the imports of that file.
-		alias: { "jsonc-parser/lib/esm/main.js": "jsonc-parser" },
 		plugins: [beside(FOLDER)],
 	});
 	const stamps = Object.fromEntries([...MAKERS, ...Object.keys(metafile.inputs)].map((path) => [path, stampOf(path)]));

@@ -1,12 +1,12 @@
 /** `npm run sdkconfig`: merges the ESP-IDF settings of a target with Balsa's, and prints the command that builds with them. */
 import { join } from "node:path";
-import { layoutOf } from "../../host/build/esp32/prepare";
-import { withSdk } from "../../host/build/moddable/build";
-import { findUnchecked, PORTABLE_IMAGE } from "../../host/build/moddable/release";
-import { manifestOf, mcconfigLine, type Variant, writeSettings } from "../../host/build/moddable/sdkconfig";
-import { targetCommand } from "../../host/build/moddable/target-command";
-import { shellPrefix } from "../../host/build/moddable/tools";
-import { ROOT } from "../../host/paths";
+import { layoutOf } from "../../host/build/esp32/prepare.ts";
+import { withSdk } from "../../host/build/moddable/build.ts";
+import { findUnchecked, PORTABLE_IMAGE } from "../../host/build/moddable/release.ts";
+import { manifestOf, mcconfigLine, type Variant, writeSettings } from "../../host/build/moddable/sdkconfig.ts";
+import { targetCommand } from "../../host/build/moddable/target-command.ts";
+import { shellPrefix } from "../../host/build/moddable/tools.ts";
+import { ROOT } from "../../host/paths.ts";
 
 const command = targetCommand(
 	"sdkconfig",

@@ -1,7 +1,7 @@
 /** Makes projects of the examples in docs/sensors.md. */
 import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { ROOT } from "../../host/paths";
+import { ROOT } from "../../host/paths.ts";
 
 const IMPORT = /^import .*\n/gm;
 /** By name of a reading: the heading of its example, and the expression that has it. */

@@ -2,17 +2,17 @@
  * `npm run check -- allocation`: measures what five emulated boards allocate while they work. In steady state that must be
  * nothing, neither for an entry nor for a message, so that there is never any garbage to collect.
  */
-import { PROFILE_M } from "../../core/limits";
-import { expect } from "../../host/emulator/expect";
-import { MEMBERS } from "../../host/emulator/local-cluster";
-import { npmCommand } from "../../host/terminal/npm-command";
-import { integer } from "../../host/terminal/parse";
-import type { Status } from "../../platform/node/client/client";
-import { type Boards, withBoards } from "./boards/boards";
-import { LeaseHolder } from "./boards/lease-holder";
-import { plural, runProgram, seconds } from "./boards/program";
-import { Watchers } from "./boards/watchers";
-import { Writers } from "./boards/writers";
+import { PROFILE_M } from "../../core/limits.ts";
+import { expect } from "../../host/emulator/expect.ts";
+import { MEMBERS } from "../../host/emulator/local-cluster.ts";
+import { npmCommand } from "../../host/terminal/npm-command.ts";
+import { integer } from "../../host/terminal/parse.ts";
+import type { Status } from "../../platform/node/client/client.ts";
+import { type Boards, withBoards } from "./boards/boards.ts";
+import { LeaseHolder } from "./boards/lease-holder.ts";
+import { plural, runProgram, seconds } from "./boards/program.ts";
+import { Watchers } from "./boards/watchers.ts";
+import { Writers } from "./boards/writers.ts";
 
 const WRITERS = 8;
 /** Keys that are watched at each board meanwhile: as many as a board has watches. */

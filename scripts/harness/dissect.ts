@@ -4,9 +4,9 @@
  */
 import { readFileSync } from "node:fs";
 import { decode } from "cbor-x";
-import { BODY_OFFSET, CLIENT_ID, TAG_BYTES } from "../../core/wire/frame";
-import { MEMBER_PORT } from "../../host/emulator/switch/addresses";
-import { npmCommand } from "../../host/terminal/npm-command";
+import { BODY_OFFSET, CLIENT_ID, TAG_BYTES } from "../../core/wire/frame.ts";
+import { MEMBER_PORT } from "../../host/emulator/switch/addresses.ts";
+import { npmCommand } from "../../host/terminal/npm-command.ts";
 
 const PCAP_HEADER_BYTES = 24;
 const PACKET_HEADER_BYTES = 16;

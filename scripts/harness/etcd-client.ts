@@ -1,7 +1,7 @@
 /** Calls of etcd's API, as the gateway describes it. */
 import { Client, type ClientDuplexStream, credentials, type ServiceError } from "@grpc/grpc-js";
 import type { MethodDefinition, ServiceDefinition } from "@grpc/proto-loader";
-import { describedIn } from "../../host/gateway/interface";
+import { describedIn } from "../../host/gateway/interface.ts";
 
 const DEADLINE_MS = 20_000;
 

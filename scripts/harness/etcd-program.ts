@@ -4,8 +4,8 @@ import { once } from "node:events";
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { spawnTied } from "../../host/system/tied";
-import { freePorts } from "./ports";
+import { spawnTied } from "../../host/system/tied.ts";
+import { freePorts } from "./ports.ts";
 
 const HOST = "127.0.0.1";
 const BUILD = join(import.meta.dirname, "../../build");

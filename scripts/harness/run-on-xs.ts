@@ -4,11 +4,11 @@
  */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
-import type { BuildOptions } from "../../host/build/emulated/build";
-import { WIDE_MEMORY } from "../../host/build/toolchain/memory";
-import { BUILD, ROOT } from "../../host/paths";
-import { run } from "../../host/system/process";
-import { buildFor, commandFor, type XsTarget } from "./xs-target";
+import type { BuildOptions } from "../../host/build/emulated/build.ts";
+import { WIDE_MEMORY } from "../../host/build/toolchain/memory.ts";
+import { BUILD, ROOT } from "../../host/paths.ts";
+import { run } from "../../host/system/process.ts";
+import { buildFor, commandFor, type XsTarget } from "./xs-target.ts";
 
 export interface XsOptions {
 	/** Paths of the files with tests. */

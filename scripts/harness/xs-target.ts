@@ -1,8 +1,8 @@
 /** Where a test runs a program in XS: on this machine, on the emulated board, or on the processor of a chip. */
-import { type BuildOptions, type BuildResult, buildBoard, buildHost } from "../../host/build/emulated/build";
-import { boardParameters } from "../../host/build/emulated/emulator";
-import { CORTEX_M, RISCV, XTENSA } from "../../host/build/toolchain/processors";
-import { run } from "../../host/system/process";
+import { type BuildOptions, type BuildResult, buildBoard, buildHost } from "../../host/build/emulated/build.ts";
+import { boardParameters } from "../../host/build/emulated/emulator.ts";
+import { CORTEX_M, RISCV, XTENSA } from "../../host/build/toolchain/processors.ts";
+import { run } from "../../host/system/process.ts";
 
 export const PROCESSORS = Object.freeze({ board: CORTEX_M, riscv: RISCV, xtensa: XTENSA });
 

@@ -2,15 +2,15 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { buildBoard } from "../../host/build/emulated/build";
-import { EmulatedBoard } from "../../host/build/emulated/emulator";
-import { WIDE_MEMORY } from "../../host/build/toolchain/memory";
-import type { Processor } from "../../host/build/toolchain/processors";
-import { writeFlash } from "../../host/emulator/flash-file";
-import { NODE_CIPHER } from "../../platform/node/drivers/cipher";
-import { type WorstCase, worstFlashes } from "../../sim/bench/aging";
-import type { Bounds } from "../../sim/bench/bounds";
-import { IMAGES } from "./chip/measure";
+import { buildBoard } from "../../host/build/emulated/build.ts";
+import { EmulatedBoard } from "../../host/build/emulated/emulator.ts";
+import { WIDE_MEMORY } from "../../host/build/toolchain/memory.ts";
+import type { Processor } from "../../host/build/toolchain/processors.ts";
+import { writeFlash } from "../../host/emulator/flash-file.ts";
+import { NODE_CIPHER } from "../../platform/node/drivers/cipher.ts";
+import { type WorstCase, worstFlashes } from "../../sim/bench/aging.ts";
+import type { Bounds } from "../../sim/bench/bounds.ts";
+import { IMAGES } from "./chip/measure.ts";
 
 const BOARD_TIMEOUT_MS = 900_000;
 

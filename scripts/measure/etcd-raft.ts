@@ -1,12 +1,12 @@
 /** `npm run bench -- --etcd-raft`: five nodes in memory, whole and as consensus alone, in turns with etcd/raft. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { PROFILE_M } from "../../core/limits";
-import { BUILD, ROOT } from "../../host/paths";
-import { must } from "../../host/system/process";
-import { BenchCluster } from "../../sim/bench/cluster";
-import { ConsensusCluster } from "../../sim/bench/consensus";
-import { FLASH_BYTES, PAYLOAD_BYTES, SHAPES } from "../../sim/bench/run";
+import { PROFILE_M } from "../../core/limits.ts";
+import { BUILD, ROOT } from "../../host/paths.ts";
+import { must } from "../../host/system/process.ts";
+import { BenchCluster } from "../../sim/bench/cluster.ts";
+import { ConsensusCluster } from "../../sim/bench/consensus.ts";
+import { FLASH_BYTES, PAYLOAD_BYTES, SHAPES } from "../../sim/bench/run.ts";
 
 const GO = join(BUILD, "go");
 

@@ -4,16 +4,16 @@
  * the same run. The exit code is 0 only if each kind of flood leaves clients enough.
  */
 
-import { expect, pause } from "../../host/emulator/expect";
-import { MEMBERS } from "../../host/emulator/local-cluster";
-import { npmCommand } from "../../host/terminal/npm-command";
-import { integer } from "../../host/terminal/parse";
-import { type Boards, type Statuses, withBoards } from "../harness/boards/boards";
-import { Flooder } from "../harness/boards/flooder";
-import { FLOOD_KINDS, type FloodKind, junkFor } from "../harness/boards/junk";
-import { runProgram, type Say } from "../harness/boards/program";
-import { type Recorded, recordDatagrams } from "../harness/boards/recorded";
-import { Writers } from "../harness/boards/writers";
+import { expect, pause } from "../../host/emulator/expect.ts";
+import { MEMBERS } from "../../host/emulator/local-cluster.ts";
+import { npmCommand } from "../../host/terminal/npm-command.ts";
+import { integer } from "../../host/terminal/parse.ts";
+import { type Boards, type Statuses, withBoards } from "../harness/boards/boards.ts";
+import { Flooder } from "../harness/boards/flooder.ts";
+import { FLOOD_KINDS, type FloodKind, junkFor } from "../harness/boards/junk.ts";
+import { runProgram, type Say } from "../harness/boards/program.ts";
+import { type Recorded, recordDatagrams } from "../harness/boards/recorded.ts";
+import { Writers } from "../harness/boards/writers.ts";
 
 interface FloodOptions {
 	readonly kind?: readonly FloodKind[];

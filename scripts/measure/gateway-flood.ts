@@ -9,17 +9,17 @@ import type { ClientHttp2Session } from "node:http2";
 import { join } from "node:path";
 import type { Readable } from "node:stream";
 import { Option } from "commander";
-import { expect, pause } from "../../host/emulator/expect";
-import { statePath } from "../../host/emulator/state";
-import { ROOT } from "../../host/paths";
-import { spawnTied } from "../../host/system/tied";
-import { check } from "../../host/terminal/key-output";
-import { npmCommand } from "../../host/terminal/npm-command";
-import { integer } from "../../host/terminal/parse";
-import { type Boards, withBoards } from "../harness/boards/boards";
-import { runProgram, type Say } from "../harness/boards/program";
-import { Caller, call, frameOf, postOf } from "./gateway/caller";
-import { FLOODS } from "./gateway/floods";
+import { expect, pause } from "../../host/emulator/expect.ts";
+import { statePath } from "../../host/emulator/state.ts";
+import { ROOT } from "../../host/paths.ts";
+import { spawnTied } from "../../host/system/tied.ts";
+import { check } from "../../host/terminal/key-output.ts";
+import { npmCommand } from "../../host/terminal/npm-command.ts";
+import { integer } from "../../host/terminal/parse.ts";
+import { type Boards, withBoards } from "../harness/boards/boards.ts";
+import { runProgram, type Say } from "../harness/boards/program.ts";
+import { Caller, call, frameOf, postOf } from "./gateway/caller.ts";
+import { FLOODS } from "./gateway/floods.ts";
 
 interface Options {
 	readonly only: readonly string[];
@@ -61,7 +61,7 @@ async function startGateway({ folder }: Boards, hasTls: boolean) {
 
 /** The flood has a process of its own, so that it delays the other clients only through the gateway. */
 async function startFlood(name: string, port: number, certFile = ""): Promise<ChildProcess> {
-	const words = ["--import", "tsx", join(import.meta.dirname, "gateway/floods.ts"), name, `${port}`, certFile];
+	const words = [join(import.meta.dirname, "gateway/floods.ts"), name, `${port}`, certFile];
 	const child = spawnTied(process.execPath, words, { cwd: ROOT, stdio: ["ignore", "pipe", "inherit"] });
 	await once(child.stdout as Readable, "data", { signal: AbortSignal.timeout(60_000) });
 	return child;

@@ -5,18 +5,18 @@
 import { once } from "node:events";
 import { join } from "node:path";
 import type { Readable } from "node:stream";
-import { PROFILE_M } from "../../core/limits";
-import { expect, pause } from "../../host/emulator/expect";
-import { statePath } from "../../host/emulator/state";
-import { ROOT } from "../../host/paths";
-import { spawnTied } from "../../host/system/tied";
-import { check } from "../../host/terminal/key-output";
-import { npmCommand } from "../../host/terminal/npm-command";
-import { integer } from "../../host/terminal/parse";
-import { type Boards, withBoards } from "../harness/boards/boards";
-import { runProgram, type Say } from "../harness/boards/program";
-import { compare, type KeyRecord } from "../harness/boards/writer";
-import { EtcdClient } from "../harness/etcd-client";
+import { PROFILE_M } from "../../core/limits.ts";
+import { expect, pause } from "../../host/emulator/expect.ts";
+import { statePath } from "../../host/emulator/state.ts";
+import { ROOT } from "../../host/paths.ts";
+import { spawnTied } from "../../host/system/tied.ts";
+import { check } from "../../host/terminal/key-output.ts";
+import { npmCommand } from "../../host/terminal/npm-command.ts";
+import { integer } from "../../host/terminal/parse.ts";
+import { type Boards, withBoards } from "../harness/boards/boards.ts";
+import { runProgram, type Say } from "../harness/boards/program.ts";
+import { compare, type KeyRecord } from "../harness/boards/writer.ts";
+import { EtcdClient } from "../harness/etcd-client.ts";
 
 interface Options {
 	readonly clients: number;

@@ -1,8 +1,8 @@
 /** `npm run check -- hot-functions`: prints where the default image spends its instructions on RV32IMC. */
 import { Option } from "commander";
-import { npmCommand } from "../../host/terminal/npm-command";
-import { IMAGES, measureImage, type Share } from "./chip/measure";
-import { buildProgram, profileSuite, SUITES } from "./program/measure";
+import { npmCommand } from "../../host/terminal/npm-command.ts";
+import { IMAGES, measureImage, type Share } from "./chip/measure.ts";
+import { buildProgram, profileSuite, SUITES } from "./program/measure.ts";
 
 const ROWS = 25;
 

@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { loadavg } from "node:os";
 import type { Browser, Page } from "playwright-core";
-import { newPage, visit } from "../harness/browser";
+import { newPage, visit } from "../harness/browser.ts";
 
 const LINK = "#seed=5162&nodes=7&clients=6&durationMs=75000&only=loss,duplicate&at=0";
 const FRAMES = 600;

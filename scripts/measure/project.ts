@@ -1,10 +1,10 @@
 /** Measures what a user waits for in the project of `balsa new --site`. */
 import { cpSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { setUpBoards } from "../../host/build/emulated/set-up";
-import { inFolder } from "../../host/build/toolchain/bytecode";
-import { BUILD, ROOT, VERSION } from "../../host/paths";
-import { must } from "../../host/system/process";
+import { setUpBoards } from "../../host/build/emulated/set-up.ts";
+import { inFolder } from "../../host/build/toolchain/bytecode.ts";
+import { BUILD, ROOT, VERSION } from "../../host/paths.ts";
+import { must } from "../../host/system/process.ts";
 
 const TIMEOUT_MS = 1_800_000;
 const BALSA = "node node_modules/balsa/host/cli/balsa.mjs";

@@ -1,18 +1,18 @@
 /** Counts the flash that a program's calls read on a member of profile F, which has its keys there. */
 
-import type { Host } from "../../application/access/host";
-import { ignoring } from "../../application/calls/waiting";
-import { Cluster } from "../../application/cluster";
-import { lastKnown, Queue } from "../../application/recipes/all";
-import { Runtime } from "../../application/runtime/runtime";
-import { sortable } from "../../core/client/recipes/names";
-import { Configuration, ROLE_VOTER } from "../../core/configuration";
-import { type Limits, PROFILE_F, PROFILE_F_PARTITION_BYTES } from "../../core/limits";
-import { formatNode } from "../../core/replica/format";
-import { LsmReplica } from "../../core/replica/lsm/replica";
-import { restoredImage } from "../../platform/node/member/restored-image";
-import { MemoryFlash } from "../../sim/flash/memory-flash";
-import { Random } from "../../sim/random";
+import type { Host } from "../../application/access/host.ts";
+import { ignoring } from "../../application/calls/waiting.ts";
+import { Cluster } from "../../application/cluster.ts";
+import { lastKnown, Queue } from "../../application/recipes/all.ts";
+import { Runtime } from "../../application/runtime/runtime.ts";
+import { sortable } from "../../core/client/recipes/names.ts";
+import { Configuration, ROLE_VOTER } from "../../core/configuration.ts";
+import { type Limits, PROFILE_F, PROFILE_F_PARTITION_BYTES } from "../../core/limits.ts";
+import { formatNode } from "../../core/replica/format.ts";
+import { LsmReplica } from "../../core/replica/lsm/replica.ts";
+import { restoredImage } from "../../platform/node/member/restored-image.ts";
+import { MemoryFlash } from "../../sim/flash/memory-flash.ts";
+import { Random } from "../../sim/random.ts";
 
 const ITEMS = 9000;
 const PARALLEL_CALLS = 8;

@@ -1,6 +1,6 @@
 /** `npm run check -- sensors`: sensors wake each minute and write to three members. It fails if a write does, or a member loses its session. */
-import { npmCommand } from "../../host/terminal/npm-command";
-import { runSensors } from "./sleeping-sensors";
+import { npmCommand } from "../../host/terminal/npm-command.ts";
+import { runSensors } from "./sleeping-sensors.ts";
 
 const { minutes, scan, sensors } = npmCommand("check -- sensors", "Measures sleeping sensors on simulated boards.")
 	.option("--sensors <count>", "how many boards are only clients", Number, 30)

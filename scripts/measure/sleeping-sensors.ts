@@ -1,9 +1,9 @@
 /** Runs a sensor on boards that are only clients, beside three members with the pump, and measures each waking. */
 import assert from "node:assert/strict";
-import { DEFAULT_PORT } from "../../firmware/board/identity";
-import type { Board } from "../../host/testing/board";
-import { Boards, type BoardsOptions } from "../../host/testing/boards";
-import { addressNumber } from "../../platform/node/drivers/network";
+import { DEFAULT_PORT } from "../../firmware/board/identity.ts";
+import type { Board } from "../../host/testing/board.ts";
+import { Boards, type BoardsOptions } from "../../host/testing/boards.ts";
+import { addressNumber } from "../../platform/node/drivers/network.ts";
 
 const MINUTE_MS = 60_000;
 

@@ -1,10 +1,10 @@
 /** Checks that the page shows the very run that `npm run sim` makes of a seed. */
 import assert from "node:assert/strict";
 import type { Page } from "playwright-core";
-import { drawOptions } from "../../sim/options/options";
-import { simulate } from "../../sim/run/run";
-import { hashOfRuns } from "../../sim/run/trace";
-import { visit } from "../harness/browser";
+import { drawOptions } from "../../sim/options/options.ts";
+import { simulate } from "../../sim/run/run.ts";
+import { hashOfRuns } from "../../sim/run/trace.ts";
+import { visit } from "../harness/browser.ts";
 
 /** @returns the trace hash as the page writes it */
 export async function shownHash(page: Page): Promise<string> {

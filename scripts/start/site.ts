@@ -1,16 +1,16 @@
 /** `npm run site`: builds the page, and on request shows it, measures it, or takes its picture. */
 import { join, relative } from "node:path";
-import { SITE_FOLDER } from "../../host/build/site-files";
-import { compressedBytes, pageFiles } from "../../host/page/server/files";
-import { openPage } from "../../host/page/server/open";
-import { ViewServer } from "../../host/page/server/server";
-import { ROOT } from "../../host/paths";
-import { npmCommand } from "../../host/terminal/npm-command";
-import { integer } from "../../host/terminal/parse";
-import { buildFlashPage } from "../build/flash-page";
-import { launch, newPage, visit } from "../harness/browser";
-import { measurePage } from "../measure/page";
-import { sameTrace } from "./same-trace";
+import { SITE_FOLDER } from "../../host/build/site-files.ts";
+import { compressedBytes, pageFiles } from "../../host/page/server/files.ts";
+import { openPage } from "../../host/page/server/open.ts";
+import { ViewServer } from "../../host/page/server/server.ts";
+import { ROOT } from "../../host/paths.ts";
+import { npmCommand } from "../../host/terminal/npm-command.ts";
+import { integer } from "../../host/terminal/parse.ts";
+import { buildFlashPage } from "../build/flash-page.ts";
+import { launch, newPage, visit } from "../harness/browser.ts";
+import { measurePage } from "../measure/page.ts";
+import { sameTrace } from "./same-trace.ts";
 
 const PICTURE = "docs/view.png";
 /** Two logs differ, and an append is on its way. */

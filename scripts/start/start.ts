@@ -2,12 +2,12 @@
 import { createRequire } from "node:module";
 import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
-import { addStartOptions, type StartOptions } from "../../host/launcher/start-options";
-import { BUILD, ROOT } from "../../host/paths";
-import { npmCommand } from "../../host/terminal/npm-command";
+import { addStartOptions, type StartOptions } from "../../host/launcher/start-options.ts";
+import { BUILD, ROOT } from "../../host/paths.ts";
+import { npmCommand } from "../../host/terminal/npm-command.ts";
 
 /** The bundles of `balsa` are made only after a change. The person types that command next, and then finds it ready. */
-async function loadLauncher(): Promise<typeof import("../../host/launcher/launcher")> {
+async function loadLauncher(): Promise<typeof import("../../host/launcher/launcher.ts")> {
 	// That module finds the repository by its own place, so it must not get into this program's bundle.
 	const { loadCommand } = await import(pathToFileURL(join(ROOT, "host/cli/bundle.mjs")).href);
 	await loadCommand();

@@ -1,8 +1,8 @@
 /** `npm run check -- adoptions`: many runs of `balsa adopt` under faults (esp32/set-up.ts). */
-import { npmCommand } from "../../host/terminal/npm-command";
-import { integer } from "../../host/terminal/parse";
-import { buildPtyTool } from "../harness/esp32/cable";
-import { setUp } from "../harness/esp32/set-up";
+import { npmCommand } from "../../host/terminal/npm-command.ts";
+import { integer } from "../../host/terminal/parse.ts";
+import { buildPtyTool } from "../harness/esp32/cable.ts";
+import { setUp } from "../harness/esp32/set-up.ts";
 
 const { count, first, jobs } = npmCommand(
 	"check -- adoptions",

@@ -5,23 +5,23 @@
  * share of the throughput.
  */
 
-import { DATAGRAM_BYTES } from "../../core/limits";
-import { APPEND_REQUEST, COLUMNS_MAX, SNAPSHOT_REQUEST } from "../../core/raft/data/messages";
-import { FIRST_TICKET, TICKET } from "../../core/secure/client-frames";
-import { AUTHENTICATED } from "../../core/secure/handshake";
-import { Codec } from "../../core/wire/codec";
-import { Frame } from "../../core/wire/frame";
-import { dropsOf } from "../../host/admin/drops";
-import { expect, pause } from "../../host/emulator/expect";
-import { MEMBERS } from "../../host/emulator/local-cluster";
-import { npmCommand } from "../../host/terminal/npm-command";
-import { integer } from "../../host/terminal/parse";
-import { Random } from "../../sim/random";
-import { type Boards, withBoards } from "../harness/boards/boards";
-import { Flooder } from "../harness/boards/flooder";
-import { runProgram, type Say } from "../harness/boards/program";
-import { type Recorded, recordDatagrams } from "../harness/boards/recorded";
-import { Writers } from "../harness/boards/writers";
+import { DATAGRAM_BYTES } from "../../core/limits.ts";
+import { APPEND_REQUEST, COLUMNS_MAX, SNAPSHOT_REQUEST } from "../../core/raft/data/messages.ts";
+import { FIRST_TICKET, TICKET } from "../../core/secure/client-frames.ts";
+import { AUTHENTICATED } from "../../core/secure/handshake.ts";
+import { Codec } from "../../core/wire/codec.ts";
+import { Frame } from "../../core/wire/frame.ts";
+import { dropsOf } from "../../host/admin/drops.ts";
+import { expect, pause } from "../../host/emulator/expect.ts";
+import { MEMBERS } from "../../host/emulator/local-cluster.ts";
+import { npmCommand } from "../../host/terminal/npm-command.ts";
+import { integer } from "../../host/terminal/parse.ts";
+import { Random } from "../../sim/random.ts";
+import { type Boards, withBoards } from "../harness/boards/boards.ts";
+import { Flooder } from "../harness/boards/flooder.ts";
+import { runProgram, type Say } from "../harness/boards/program.ts";
+import { type Recorded, recordDatagrams } from "../harness/boards/recorded.ts";
+import { Writers } from "../harness/boards/writers.ts";
 
 interface AttackOptions {
 	/** Datagrams of each kind to each board, in each round. */

@@ -4,16 +4,16 @@
  * write exactly once.
  */
 
-import { expect, pause, waitFor } from "../../host/emulator/expect";
-import { writeTornByte } from "../../host/emulator/flash-file";
-import { MEMBERS } from "../../host/emulator/local-cluster";
-import { npmCommand } from "../../host/terminal/npm-command";
-import { integer } from "../../host/terminal/parse";
-import { Random } from "../../sim/random";
-import { type Boards, SMALL_JOURNAL, withBoards } from "../harness/boards/boards";
-import { FlashDamage } from "../harness/boards/flash-damage";
-import { runProgram, type Say, seconds } from "../harness/boards/program";
-import { Writers } from "../harness/boards/writers";
+import { expect, pause, waitFor } from "../../host/emulator/expect.ts";
+import { writeTornByte } from "../../host/emulator/flash-file.ts";
+import { MEMBERS } from "../../host/emulator/local-cluster.ts";
+import { npmCommand } from "../../host/terminal/npm-command.ts";
+import { integer } from "../../host/terminal/parse.ts";
+import { Random } from "../../sim/random.ts";
+import { type Boards, SMALL_JOURNAL, withBoards } from "../harness/boards/boards.ts";
+import { FlashDamage } from "../harness/boards/flash-damage.ts";
+import { runProgram, type Say, seconds } from "../harness/boards/program.ts";
+import { Writers } from "../harness/boards/writers.ts";
 
 interface Options {
 	/** Number of kills, each with a restart. */

@@ -10,8 +10,8 @@ import coverage from "istanbul-lib-coverage";
 import { createInstrumenter } from "istanbul-lib-instrument";
 import report from "istanbul-lib-report";
 import reports from "istanbul-reports";
-import { ROOT } from "../../host/paths";
-import { npmCommand } from "../../host/terminal/npm-command";
+import { ROOT } from "../../host/paths.ts";
+import { npmCommand } from "../../host/terminal/npm-command.ts";
 
 const BRANCHES_MIN = 98;
 

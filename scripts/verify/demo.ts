@@ -3,17 +3,17 @@
  * returns, the network splits and heals, a slow erase happens, and one board moves to the host. Each step prints its
  * duration. The exit code is 0 only if all steps passed.
  */
-import { LEADER } from "../../core/raft/data/role";
-import { DONE, KEY_NOT_FOUND, reasonName } from "../../core/reasons";
-import { expect } from "../../host/emulator/expect";
-import { ERASE_MS_MAX } from "../../host/emulator/flash-file";
-import { MEMBERS } from "../../host/emulator/local-cluster";
-import { npmCommand } from "../../host/terminal/npm-command";
-import { integer } from "../../host/terminal/parse";
-import { type Boards, describe, ELECTION_MS_MAX, withBoards } from "../harness/boards/boards";
-import { HostProcess } from "../harness/boards/host-process";
-import { plural, runProgram, seconds } from "../harness/boards/program";
-import { Writers } from "../harness/boards/writers";
+import { LEADER } from "../../core/raft/data/role.ts";
+import { DONE, KEY_NOT_FOUND, reasonName } from "../../core/reasons.ts";
+import { expect } from "../../host/emulator/expect.ts";
+import { ERASE_MS_MAX } from "../../host/emulator/flash-file.ts";
+import { MEMBERS } from "../../host/emulator/local-cluster.ts";
+import { npmCommand } from "../../host/terminal/npm-command.ts";
+import { integer } from "../../host/terminal/parse.ts";
+import { type Boards, describe, ELECTION_MS_MAX, withBoards } from "../harness/boards/boards.ts";
+import { HostProcess } from "../harness/boards/host-process.ts";
+import { plural, runProgram, seconds } from "../harness/boards/program.ts";
+import { Writers } from "../harness/boards/writers.ts";
 
 const WRITES = 1000;
 const WRITES_SMALL = 100;

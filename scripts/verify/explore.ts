@@ -4,14 +4,14 @@
  * hold, 1 for a violation, 3 if the search stopped before its end.
  */
 import { Option } from "commander";
-import { npmCommand } from "../../host/terminal/npm-command";
-import { integer } from "../../host/terminal/parse";
-import { type Bounds, DEFAULT_BOUNDS, SCOPES, SPENDABLE, SPENT_MAX } from "../../sim/explore/bounds";
-import { explore, type Result } from "../../sim/explore/explore";
-import { HUNT_BOUNDS, Hunt } from "../../sim/explore/hunt";
-import { SESSION_SCOPES, type SessionBounds } from "../../sim/explore/sessions/scopes";
-import { exploreSessions, type SessionResult } from "../../sim/explore/sessions/search";
-import { Stopwatch } from "../harness/stopwatch";
+import { npmCommand } from "../../host/terminal/npm-command.ts";
+import { integer } from "../../host/terminal/parse.ts";
+import { type Bounds, DEFAULT_BOUNDS, SCOPES, SPENDABLE, SPENT_MAX } from "../../sim/explore/bounds.ts";
+import { explore, type Result } from "../../sim/explore/explore.ts";
+import { HUNT_BOUNDS, Hunt } from "../../sim/explore/hunt.ts";
+import { SESSION_SCOPES, type SessionBounds } from "../../sim/explore/sessions/scopes.ts";
+import { exploreSessions, type SessionResult } from "../../sim/explore/sessions/search.ts";
+import { Stopwatch } from "../harness/stopwatch.ts";
 
 const NAMES = ["nodes", "terms", ...SPENDABLE, "messages", "states"] as const satisfies readonly (keyof Bounds)[];
 

@@ -3,10 +3,10 @@
  * Exit code 0 only if they agree on every history.
  */
 
-import { npmCommand } from "../../host/terminal/npm-command";
-import { integer } from "../../host/terminal/parse";
-import { compare } from "../../sim/history/agreement";
-import { toJsonLine } from "../../sim/history/history";
+import { npmCommand } from "../../host/terminal/npm-command.ts";
+import { integer } from "../../host/terminal/parse.ts";
+import { compare } from "../../sim/history/agreement.ts";
+import { toJsonLine } from "../../sim/history/history.ts";
 
 interface Options {
 	count: number;

@@ -2,19 +2,19 @@
  * `npm run check -- large`: five emulated boards of profile F take 10,000 keys. The leader loses its power in the middle of a merge,
  * a board is replaced by an empty one, and all keys are read back. Then it compares how long commits take with profile M.
  */
-import { PROFILE_F } from "../../core/limits";
-import { DONE, reasonName } from "../../core/reasons";
-import { METRIC_LONGEST_TURN } from "../../core/wire/records";
-import { buildFirmware, buildProgress } from "../../host/build/board-firmware";
-import { expect, waitFor } from "../../host/emulator/expect";
-import { ERASE_MS_MAX } from "../../host/emulator/flash-file";
-import { MEMBERS } from "../../host/emulator/local-cluster";
-import { npmCommand } from "../../host/terminal/npm-command";
-import { integer } from "../../host/terminal/parse";
-import type { BalsaClient } from "../../platform/node/client/client";
-import { type Boards, withBoards } from "../harness/boards/boards";
-import { balsa } from "../harness/boards/command";
-import { runProgram, type Say, seconds } from "../harness/boards/program";
+import { PROFILE_F } from "../../core/limits.ts";
+import { DONE, reasonName } from "../../core/reasons.ts";
+import { METRIC_LONGEST_TURN } from "../../core/wire/records.ts";
+import { buildFirmware, buildProgress } from "../../host/build/board-firmware.ts";
+import { expect, waitFor } from "../../host/emulator/expect.ts";
+import { ERASE_MS_MAX } from "../../host/emulator/flash-file.ts";
+import { MEMBERS } from "../../host/emulator/local-cluster.ts";
+import { npmCommand } from "../../host/terminal/npm-command.ts";
+import { integer } from "../../host/terminal/parse.ts";
+import type { BalsaClient } from "../../platform/node/client/client.ts";
+import { type Boards, withBoards } from "../harness/boards/boards.ts";
+import { balsa } from "../harness/boards/command.ts";
+import { runProgram, type Say, seconds } from "../harness/boards/program.ts";
 
 interface LargeOptions {
 	readonly keys: number;

@@ -5,15 +5,15 @@
  */
 import { availableParallelism } from "node:os";
 import { Command, InvalidArgumentError } from "commander";
-import { Random } from "../../sim/random";
-import { checkCatalogue, MUTANTS } from "./mutants/catalogue";
-import { mutate } from "./mutants/edit";
-import { readKillers, writeKillers } from "./mutants/killers";
-import { type Mutant, MutantDrift } from "./mutants/mutant";
-import { printTable, type Row, summary } from "./mutants/report";
-import { Results, STAGES, type Stage } from "./mutants/results";
-import { Judge, SourceFails } from "./mutants/runner";
-import { TRANSLATOR_MUTANTS } from "./mutants/translator";
+import { Random } from "../../sim/random.ts";
+import { checkCatalogue, MUTANTS } from "./mutants/catalogue.ts";
+import { mutate } from "./mutants/edit.ts";
+import { readKillers, writeKillers } from "./mutants/killers.ts";
+import { type Mutant, MutantDrift } from "./mutants/mutant.ts";
+import { printTable, type Row, summary } from "./mutants/report.ts";
+import { Results, STAGES, type Stage } from "./mutants/results.ts";
+import { Judge, SourceFails } from "./mutants/runner.ts";
+import { TRANSLATOR_MUTANTS } from "./mutants/translator.ts";
 
 interface Options {
 	readonly only?: string[];

@@ -4,15 +4,15 @@
  * it gives etcd and a gateway the same calls of etcd's API.
  */
 
-import { endingCode, onEnding } from "../../host/system/ending";
-import { npmCommand } from "../../host/terminal/npm-command";
-import { integer } from "../../host/terminal/parse";
-import { EtcdClient } from "../harness/etcd-client";
-import { EtcdProgram, findEtcd } from "../harness/etcd-program";
-import { compareSides, type Side, theStore } from "./oracle/compare";
-import { EtcdSubject } from "./oracle/etcd-subject";
-import { compareGateway } from "./oracle/gateway/compare";
-import { writeRecorded } from "./oracle/recorded";
+import { endingCode, onEnding } from "../../host/system/ending.ts";
+import { npmCommand } from "../../host/terminal/npm-command.ts";
+import { integer } from "../../host/terminal/parse.ts";
+import { EtcdClient } from "../harness/etcd-client.ts";
+import { EtcdProgram, findEtcd } from "../harness/etcd-program.ts";
+import { compareSides, type Side, theStore } from "./oracle/compare.ts";
+import { EtcdSubject } from "./oracle/etcd-subject.ts";
+import { compareGateway } from "./oracle/gateway/compare.ts";
+import { writeRecorded } from "./oracle/recorded.ts";
 
 /** Number of commands in a recording. A test repeats so many in a second. */
 const RECORDED = 5000;

@@ -3,14 +3,14 @@
  * keep its primary when the leading board is killed, and fail over when the primary is.
  */
 
-import { expect, pause, waitFor } from "../../host/emulator/expect";
-import { check } from "../../host/gateway/failure";
-import { npmCommand } from "../../host/terminal/npm-command";
-import { withPrefix } from "../../platform/node/client/client";
-import { type Boards, withBoards } from "../harness/boards/boards";
-import { openGateway } from "../harness/boards/gateway";
-import { runProgram, type Say, seconds } from "../harness/boards/program";
-import { SCOPE, type Server, SHARED_SETTINGS, Site } from "./patroni/servers";
+import { expect, pause, waitFor } from "../../host/emulator/expect.ts";
+import { check } from "../../host/gateway/failure.ts";
+import { npmCommand } from "../../host/terminal/npm-command.ts";
+import { withPrefix } from "../../platform/node/client/client.ts";
+import { type Boards, withBoards } from "../harness/boards/boards.ts";
+import { openGateway } from "../harness/boards/gateway.ts";
+import { runProgram, type Say, seconds } from "../harness/boards/program.ts";
+import { SCOPE, type Server, SHARED_SETTINGS, Site } from "./patroni/servers.ts";
 
 const KEYS = `/service/${SCOPE}/`;
 const LIMIT_MS = 180_000;

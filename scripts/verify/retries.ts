@@ -4,10 +4,10 @@
  * seed that failed.
  */
 
-import { npmCommand } from "../../host/terminal/npm-command";
-import { integer } from "../../host/terminal/parse";
-import { type Retries, runRetries } from "../../sim/run/retries";
-import { Stopwatch } from "../harness/stopwatch";
+import { npmCommand } from "../../host/terminal/npm-command.ts";
+import { integer } from "../../host/terminal/parse.ts";
+import { type Retries, runRetries } from "../../sim/run/retries.ts";
+import { Stopwatch } from "../harness/stopwatch.ts";
 
 const RANGE = 10_000;
 

@@ -1,9 +1,9 @@
 /** `npm run check -- rights`: long runs of the simulator with users, and with clients that vanish (docs/internals/simulator.md). */
 import { Command } from "commander";
-import { integer } from "../../host/terminal/parse";
-import { NODE_CIPHER } from "../../platform/node/drivers/cipher";
-import { runCrowd } from "../../sim/rights/crowd";
-import { tryRights } from "../../sim/rights/trial";
+import { integer } from "../../host/terminal/parse.ts";
+import { NODE_CIPHER } from "../../platform/node/drivers/cipher.ts";
+import { runCrowd } from "../../sim/rights/crowd.ts";
+import { tryRights } from "../../sim/rights/trial.ts";
 
 const COUNT = integer(0, 1e9);
 const { clients, from, seeds } = new Command("rights")

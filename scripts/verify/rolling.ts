@@ -5,17 +5,23 @@
  * than an election.
  */
 
-import { expect, pause, waitFor } from "../../host/emulator/expect";
-import { MEMBERS } from "../../host/emulator/local-cluster";
-import { npmCommand } from "../../host/terminal/npm-command";
-import { integer } from "../../host/terminal/parse";
-import { type Boards, ELECTION_MS_MAX, ELECTION_TIMEOUT_MS, type Statuses, withBoards } from "../harness/boards/boards";
-import { balsa, type CommandReport } from "../harness/boards/command";
-import { HostProcess } from "../harness/boards/host-process";
-import { runProgram, type Say, seconds } from "../harness/boards/program";
-import { type Interruptions, interruptionsOf, Service } from "../harness/boards/service";
-import type { Writer } from "../harness/boards/writer";
-import { Writers } from "../harness/boards/writers";
+import { expect, pause, waitFor } from "../../host/emulator/expect.ts";
+import { MEMBERS } from "../../host/emulator/local-cluster.ts";
+import { npmCommand } from "../../host/terminal/npm-command.ts";
+import { integer } from "../../host/terminal/parse.ts";
+import {
+	type Boards,
+	ELECTION_MS_MAX,
+	ELECTION_TIMEOUT_MS,
+	type Statuses,
+	withBoards,
+} from "../harness/boards/boards.ts";
+import { balsa, type CommandReport } from "../harness/boards/command.ts";
+import { HostProcess } from "../harness/boards/host-process.ts";
+import { runProgram, type Say, seconds } from "../harness/boards/program.ts";
+import { type Interruptions, interruptionsOf, Service } from "../harness/boards/service.ts";
+import type { Writer } from "../harness/boards/writer.ts";
+import { Writers } from "../harness/boards/writers.ts";
 
 interface RollingOptions {
 	/** Number of boards that are replaced by fresh ones, one after the other. */

@@ -4,16 +4,16 @@
  */
 import { availableParallelism } from "node:os";
 import { Option } from "commander";
-import { EXIT_NO_SDK, noSdk } from "../../host/build/moddable/build";
-import { findSdk } from "../../host/build/moddable/installed";
-import { npmCommand } from "../../host/terminal/npm-command";
-import { integer } from "../../host/terminal/parse";
-import type { XsTarget } from "../harness/xs-target";
-import { type Comparison, compareRuns, compareShare, type Expected, expectedOf, fitsBoard } from "./sim-xs/compare";
-import { findDifference } from "./sim-xs/difference";
-import { MEMORY_NAMES, type MemoryName, nodeEngine } from "./sim-xs/engines";
-import type { Meter } from "./sim-xs/program";
-import { nativesEngine, testInXst, xstEngine } from "./sim-xs/sdk";
+import { EXIT_NO_SDK, noSdk } from "../../host/build/moddable/build.ts";
+import { findSdk } from "../../host/build/moddable/installed.ts";
+import { npmCommand } from "../../host/terminal/npm-command.ts";
+import { integer } from "../../host/terminal/parse.ts";
+import type { XsTarget } from "../harness/xs-target.ts";
+import { type Comparison, compareRuns, compareShare, type Expected, expectedOf, fitsBoard } from "./sim-xs/compare.ts";
+import { findDifference } from "./sim-xs/difference.ts";
+import { MEMORY_NAMES, type MemoryName, nodeEngine } from "./sim-xs/engines.ts";
+import type { Meter } from "./sim-xs/program.ts";
+import { nativesEngine, testInXst, xstEngine } from "./sim-xs/sdk.ts";
 
 interface Options {
 	seed?: number;

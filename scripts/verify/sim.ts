@@ -1,7 +1,7 @@
 /** `npm run sim`: whole clusters in a simulated world with all kinds of faults. */
-import { bundleSimulator } from "./sim/bundle";
-import { main } from "./sim/main";
-import { MisplacedMark } from "./sim/marks";
+import { bundleSimulator } from "./sim/bundle.ts";
+import { main } from "./sim/main.ts";
+import { MisplacedMark } from "./sim/marks.ts";
 
 // The program behind a pipe may stop reading early.
 process.stdout.on("error", () => process.exit(1));

@@ -6,20 +6,20 @@
 import { appendFileSync, mkdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { InvalidArgumentError } from "commander";
-import { PROFILE_M } from "../../core/limits";
-import { expect, pause } from "../../host/emulator/expect";
-import { MEMBERS } from "../../host/emulator/local-cluster";
-import { npmCommand } from "../../host/terminal/npm-command";
-import { integer } from "../../host/terminal/parse";
-import { Random } from "../../sim/random";
-import { expectNothingAllocated } from "../harness/allocation";
-import { type Boards, withBoards } from "../harness/boards/boards";
-import { FlashDamage } from "../harness/boards/flash-damage";
-import { plural, runProgram, type Say, seconds } from "../harness/boards/program";
-import { Watchers } from "../harness/boards/watchers";
-import { Writers } from "../harness/boards/writers";
-import { Chaos } from "./chaos";
-import { readVersion } from "./sim/evidence";
+import { PROFILE_M } from "../../core/limits.ts";
+import { expect, pause } from "../../host/emulator/expect.ts";
+import { MEMBERS } from "../../host/emulator/local-cluster.ts";
+import { npmCommand } from "../../host/terminal/npm-command.ts";
+import { integer } from "../../host/terminal/parse.ts";
+import { Random } from "../../sim/random.ts";
+import { expectNothingAllocated } from "../harness/allocation.ts";
+import { type Boards, withBoards } from "../harness/boards/boards.ts";
+import { FlashDamage } from "../harness/boards/flash-damage.ts";
+import { plural, runProgram, type Say, seconds } from "../harness/boards/program.ts";
+import { Watchers } from "../harness/boards/watchers.ts";
+import { Writers } from "../harness/boards/writers.ts";
+import { Chaos } from "./chaos.ts";
+import { readVersion } from "./sim/evidence.ts";
 
 interface Options {
 	readonly hours: number;

@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { ROOT } from "../../host/paths";
+import { ROOT } from "../../host/paths.ts";
 
 /** The folders that decide what a run of the simulator does. */
 export const SIMULATOR = ["core", "application", "sim"];

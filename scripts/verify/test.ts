@@ -1,12 +1,12 @@
 /** `npm test`: runs the checks of the project. It prints one line for each, and a last line with the number of tests. */
 import { spawnSync } from "node:child_process";
 import { Option } from "commander";
-import { endingCode, onEnding } from "../../host/system/ending";
-import { npmCommand } from "../../host/terminal/npm-command";
-import { firstSeedOf, SIMULATED_BOARDS } from "./source-hash";
-import { outOfTurn, wholeInQuick } from "./test/files";
-import { runSteps, stepsOf } from "./test/schedule";
-import { allPhases, QUICK } from "./test/steps";
+import { endingCode, onEnding } from "../../host/system/ending.ts";
+import { npmCommand } from "../../host/terminal/npm-command.ts";
+import { firstSeedOf, SIMULATED_BOARDS } from "./source-hash.ts";
+import { outOfTurn, wholeInQuick } from "./test/files.ts";
+import { runSteps, stepsOf } from "./test/schedule.ts";
+import { allPhases, QUICK } from "./test/steps.ts";
 
 /** By option of the set-up: the steps that need what it installs. */
 const EXTRAS = {

@@ -5,18 +5,18 @@
 import { randomInt } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { buildFirmware, buildProgress } from "../../host/build/board-firmware";
-import { main } from "../../host/cli/main";
-import { expect, pause } from "../../host/emulator/expect";
-import { MEMBERS } from "../../host/emulator/local-cluster";
-import { statePath } from "../../host/emulator/state";
-import { npmCommand } from "../../host/terminal/npm-command";
-import { integer } from "../../host/terminal/parse";
-import { Random } from "../../sim/random";
-import { type Boards, SMALL_JOURNAL, withBoards } from "../harness/boards/boards";
-import { balsa } from "../harness/boards/command";
-import { plural, runProgram, type Say, seconds } from "../harness/boards/program";
-import { Writers } from "../harness/boards/writers";
+import { buildFirmware, buildProgress } from "../../host/build/board-firmware.ts";
+import { main } from "../../host/cli/main.ts";
+import { expect, pause } from "../../host/emulator/expect.ts";
+import { MEMBERS } from "../../host/emulator/local-cluster.ts";
+import { statePath } from "../../host/emulator/state.ts";
+import { npmCommand } from "../../host/terminal/npm-command.ts";
+import { integer } from "../../host/terminal/parse.ts";
+import { Random } from "../../sim/random.ts";
+import { type Boards, SMALL_JOURNAL, withBoards } from "../harness/boards/boards.ts";
+import { balsa } from "../harness/boards/command.ts";
+import { plural, runProgram, type Say, seconds } from "../harness/boards/program.ts";
+import { Writers } from "../harness/boards/writers.ts";
 
 interface Options {
 	readonly rounds: number;

@@ -14,14 +14,14 @@ import {
 	ROLE_VOTER,
 	ROLE_WITNESS,
 	ROLE_WITNESS_LEARNER,
-} from "../../core/configuration";
-import { EVENT_CONFIGURATION_COMMITTED } from "../../core/events";
-import { LEADER } from "../../core/raft/data/role";
-import { QUORUM_AT_RISK } from "../../core/reasons";
-import type { Replica } from "../../core/replica/replica";
-import { isAsComplete, isKept, isMajority } from "../world/electorate";
-import type { SimulatedNode } from "../world/node";
-import { PORT, type World } from "../world/world";
+} from "../../core/configuration.ts";
+import { EVENT_CONFIGURATION_COMMITTED } from "../../core/events.ts";
+import { LEADER } from "../../core/raft/data/role.ts";
+import { QUORUM_AT_RISK } from "../../core/reasons.ts";
+import type { Replica } from "../../core/replica/replica.ts";
+import { isAsComplete, isKept, isMajority } from "../world/electorate.ts";
+import type { SimulatedNode } from "../world/node.ts";
+import { PORT, type World } from "../world/world.ts";
 
 /** Mean time between requested changes, in milliseconds. */
 const CHANGE_MS = 700;

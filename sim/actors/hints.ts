@@ -2,8 +2,8 @@
  * Plays the program and the radio of each board. While the faults last, boards get and lose jobs and the router at
  * random. Afterwards the hints stay as they are, so the cluster must recover under any mix of them.
  */
-import { Random } from "../random";
-import type { World } from "../world/world";
+import { Random } from "../random.ts";
+import type { World } from "../world/world.ts";
 
 /** The longest time between two changes. A leader waits 10 s for its router, so hints must often last that long. */
 const CHANGE_MS_MAX = 3000;

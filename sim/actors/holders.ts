@@ -6,18 +6,18 @@
  * of a lease must be in the history: as a deletion that nobody gets an answer to, because it may happen at any time, or
  * never if somebody else puts the key first.
  */
-import type { Call } from "../../core/client/call";
-import type { Client } from "../../core/client/client";
-import { keepAlive } from "../../core/client/leases";
-import { grant, revoke } from "../../core/client/store-calls";
-import { DONE, LEASE_NOT_FOUND } from "../../core/reasons";
-import { KEEP_ALIVE_HOLDER, OPERATION_KEEP_ALIVE } from "../../core/wire/client-messages";
-import { Random } from "../random";
-import { bytesOf, ClientEnd } from "../world/client-end";
-import type { SimulatedNode } from "../world/node";
-import type { Services } from "../world/services";
-import type { World } from "../world/world";
-import type { Workload } from "./workload";
+import type { Call } from "../../core/client/call.ts";
+import type { Client } from "../../core/client/client.ts";
+import { keepAlive } from "../../core/client/leases.ts";
+import { grant, revoke } from "../../core/client/store-calls.ts";
+import { DONE, LEASE_NOT_FOUND } from "../../core/reasons.ts";
+import { KEEP_ALIVE_HOLDER, OPERATION_KEEP_ALIVE } from "../../core/wire/client-messages.ts";
+import { Random } from "../random.ts";
+import { bytesOf, ClientEnd } from "../world/client-end.ts";
+import type { SimulatedNode } from "../world/node.ts";
+import type { Services } from "../world/services.ts";
+import type { World } from "../world/world.ts";
+import type { Workload } from "./workload.ts";
 
 /** The first holder's slot in the network, beyond all other clients. */
 const NUMBER = 210;

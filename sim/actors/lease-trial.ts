@@ -3,11 +3,11 @@
  * still can. Its clock is as slow, and all other clocks are as fast, as the run's spread allows.
  */
 
-import type { Options } from "../options/options";
-import { Random } from "../random";
-import type { SimulatedNode } from "../world/node";
-import type { Services } from "../world/services";
-import type { World } from "../world/world";
+import type { Options } from "../options/options.ts";
+import { Random } from "../random.ts";
+import type { SimulatedNode } from "../world/node.ts";
+import type { Services } from "../world/services.ts";
+import type { World } from "../world/world.ts";
 
 const EVERY_MS_MIN = 1500;
 const EVERY_MS_MAX = 5000;

@@ -2,16 +2,16 @@
  * The operator of a run's cluster. It uses the production client to make leaders hand over and nodes refuse
  * leadership, at random. Each order must be answered exactly once. A majority always stays ready to lead.
  */
-import type { Call } from "../../core/client/call";
-import { drain as askDrain, transfer as askTransfer } from "../../core/client/node-calls";
-import { EVENT_DRAIN } from "../../core/events";
-import { drain, nextDrainOrder } from "../../core/raft/hand-over";
-import { DONE, isRefusal } from "../../core/reasons";
-import { Random } from "../random";
-import { ClientEnd } from "../world/client-end";
-import type { SimulatedNode } from "../world/node";
-import type { Services } from "../world/services";
-import type { World } from "../world/world";
+import type { Call } from "../../core/client/call.ts";
+import { drain as askDrain, transfer as askTransfer } from "../../core/client/node-calls.ts";
+import { EVENT_DRAIN } from "../../core/events.ts";
+import { drain, nextDrainOrder } from "../../core/raft/hand-over.ts";
+import { DONE, isRefusal } from "../../core/reasons.ts";
+import { Random } from "../random.ts";
+import { ClientEnd } from "../world/client-end.ts";
+import type { SimulatedNode } from "../world/node.ts";
+import type { Services } from "../world/services.ts";
+import type { World } from "../world/world.ts";
 
 /** The operator's slot in the network, beyond all clients. */
 const NUMBER = 200;

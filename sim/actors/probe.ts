@@ -1,6 +1,6 @@
 /** Calls of a new client after the faults: the cluster must answer them, and they show the result of all writes. */
-import type { SimulatedClient } from "../world/client";
-import type { Workload } from "./workload";
+import type { SimulatedClient } from "../world/client.ts";
+import type { Workload } from "./workload.ts";
 
 /** A full store refuses a write (no room for keys or sessions); that counts as an answer. */
 const FULL: readonly string[] = Object.freeze(["NO_SPACE", "SESSION_LIMIT"]);

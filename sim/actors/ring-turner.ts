@@ -2,9 +2,9 @@
  * Lets the snapshot slots move often. A run has too few entries to fill a ring, so each node leaves the rest of its head
  * sector unused, as after a boot, and takes a snapshot every few sectors.
  */
-import { SECTOR_HEADER_BYTES } from "../../core/journal/medium/layout";
-import type { Member } from "../../core/replica/member";
-import type { World } from "../world/world";
+import { SECTOR_HEADER_BYTES } from "../../core/journal/medium/layout.ts";
+import type { Member } from "../../core/replica/member.ts";
+import type { World } from "../world/world.ts";
 
 const EVERY_MS = 25;
 /** Consensus was told the room that the log had before. So many free sectors make up for that. */

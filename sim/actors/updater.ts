@@ -4,19 +4,19 @@
  * level, whether it is raised or not. All other faults of the seed go on meanwhile.
  */
 
-import { Configuration, NOBODY } from "../../core/configuration";
-import { EVENT_CONFIGURATION } from "../../core/events";
-import { LEVEL_NOT_SPOKEN as STATUS_LEVEL } from "../../core/journal/status";
-import { NO_CALL } from "../../core/raft/data/proposals";
-import { LEADER } from "../../core/raft/data/role";
-import { DONE, LEVEL_NOT_SPOKEN } from "../../core/reasons";
-import type { Replica } from "../../core/replica/replica";
-import { OPERATION_WRITE } from "../../core/wire/client-messages";
-import { Random } from "../random";
-import { NEXT_BUILD, NEXT_ENTRY, NEXT_LEVEL } from "../world/builds";
-import type { SimulatedNode } from "../world/node";
-import type { Services } from "../world/services";
-import type { World } from "../world/world";
+import { Configuration, NOBODY } from "../../core/configuration.ts";
+import { EVENT_CONFIGURATION } from "../../core/events.ts";
+import { LEVEL_NOT_SPOKEN as STATUS_LEVEL } from "../../core/journal/status.ts";
+import { NO_CALL } from "../../core/raft/data/proposals.ts";
+import { LEADER } from "../../core/raft/data/role.ts";
+import { DONE, LEVEL_NOT_SPOKEN } from "../../core/reasons.ts";
+import type { Replica } from "../../core/replica/replica.ts";
+import { OPERATION_WRITE } from "../../core/wire/client-messages.ts";
+import { Random } from "../random.ts";
+import { NEXT_BUILD, NEXT_ENTRY, NEXT_LEVEL } from "../world/builds.ts";
+import type { SimulatedNode } from "../world/node.ts";
+import type { Services } from "../world/services.ts";
+import type { World } from "../world/world.ts";
 
 /** Of 1000 actions, this many are updates. */
 const UPDATE_PERMILLE = 350;

@@ -3,18 +3,18 @@
  * happened, and checks each revision that a client was told: nothing is missing, nothing comes twice or out of order, no
  * revision is divided, and only events that the history has forgotten are refused as such.
  */
-import { Watch } from "../../core/client/watch";
-import { COMPACTED, DONE, reasonName } from "../../core/reasons";
-import { WITH_BEFORE, WITHOUT_DELETIONS, WITHOUT_PUTS, WITHOUT_VALUES } from "../../core/watch-flags";
-import type { TrueEvent, TrueEvents } from "../checks/true-events";
-import { turnedBack } from "../faults/memory-strikes";
-import { hexOf } from "../history/history";
-import type { Options } from "../options/options";
-import type { Random } from "../random";
-import { bytesOf, ClientEnd } from "../world/client-end";
-import type { SimulatedNode } from "../world/node";
-import type { Services } from "../world/services";
-import type { World } from "../world/world";
+import { Watch } from "../../core/client/watch.ts";
+import { COMPACTED, DONE, reasonName } from "../../core/reasons.ts";
+import { WITH_BEFORE, WITHOUT_DELETIONS, WITHOUT_PUTS, WITHOUT_VALUES } from "../../core/watch-flags.ts";
+import type { TrueEvent, TrueEvents } from "../checks/true-events.ts";
+import { turnedBack } from "../faults/memory-strikes.ts";
+import { hexOf } from "../history/history.ts";
+import type { Options } from "../options/options.ts";
+import type { Random } from "../random.ts";
+import { bytesOf, ClientEnd } from "../world/client-end.ts";
+import type { SimulatedNode } from "../world/node.ts";
+import type { Services } from "../world/services.ts";
+import type { World } from "../world/world.ts";
 
 /** The clients of the workload have lower numbers. */
 const NUMBER = 0x80;

@@ -1,13 +1,13 @@
 /** The questions that the clients of a run ask: random operations on a few keys, so that they meet. */
-import type { Call } from "../../core/client/call";
-import { COMPACTED, DONE, KEY_NOT_FOUND, OUTCOME_UNKNOWN, REVISION_NOT_REACHED } from "../../core/reasons";
-import type { LocalReads } from "../checks/local-reads";
-import type { Clients } from "../faults/nemesis";
-import { type History, hexOf, type Operation, type Question } from "../history/history";
-import type { Options } from "../options/options";
-import { clientAddress, type NodeQuestion, SimulatedClient } from "../world/client";
-import type { Services } from "../world/services";
-import type { World } from "../world/world";
+import type { Call } from "../../core/client/call.ts";
+import { COMPACTED, DONE, KEY_NOT_FOUND, OUTCOME_UNKNOWN, REVISION_NOT_REACHED } from "../../core/reasons.ts";
+import type { LocalReads } from "../checks/local-reads.ts";
+import type { Clients } from "../faults/nemesis.ts";
+import { type History, hexOf, type Operation, type Question } from "../history/history.ts";
+import type { Options } from "../options/options.ts";
+import { clientAddress, type NodeQuestion, SimulatedClient } from "../world/client.ts";
+import type { Services } from "../world/services.ts";
+import type { World } from "../world/world.ts";
 
 const SERIAL_BYTES = 4;
 /** The longest value of a transaction, which has it three times. */

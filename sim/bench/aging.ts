@@ -2,15 +2,15 @@
  * Flashes at their worst for a boot: the ring has wrapped, the store is full, and the power fails when the log behind the
  * snapshot takes longest to apply.
  */
-import { TransactionBuilder } from "../../core/client/transaction-builder";
-import { DELETE, DELETE_RANGE, GRANT, PUT, PUT_LEASED, REVOKE, TRANSACTION } from "../../core/command";
-import { ROLE_LEARNER, ROLE_VOTER } from "../../core/configuration";
-import { type Limits, PROFILE_F, PROFILE_F_PARTITION_BYTES, PROFILE_M } from "../../core/limits";
-import type { Cipher } from "../../core/ports";
-import { MemoryFlash } from "../flash/memory-flash";
-import { SECRET } from "../world/sealing";
-import { formatted } from "./node";
-import { fullValue, KEY_BYTES, keyOf, Rig, type RigNode, STRIDE, scatteredKey } from "./rig";
+import { TransactionBuilder } from "../../core/client/transaction-builder.ts";
+import { DELETE, DELETE_RANGE, GRANT, PUT, PUT_LEASED, REVOKE, TRANSACTION } from "../../core/command.ts";
+import { ROLE_LEARNER, ROLE_VOTER } from "../../core/configuration.ts";
+import { type Limits, PROFILE_F, PROFILE_F_PARTITION_BYTES, PROFILE_M } from "../../core/limits.ts";
+import type { Cipher } from "../../core/ports.ts";
+import { MemoryFlash } from "../flash/memory-flash.ts";
+import { SECRET } from "../world/sealing.ts";
+import { formatted } from "./node.ts";
+import { fullValue, KEY_BYTES, keyOf, Rig, type RigNode, STRIDE, scatteredKey } from "./rig.ts";
 
 const SECTOR_BYTES = 4096;
 const M_PARTITION_BYTES = 1024 * 1024;

@@ -2,12 +2,12 @@
  * What it costs to read the flash: one node starts from flash that holds a full log or a snapshot, and reads each record
  * once. Then it reads everything again in idle moments, a piece at a time (core/journal/scrubber.ts).
  */
-import { PUT, REGISTER } from "../../core/command";
-import { Configuration } from "../../core/configuration";
-import { WHOLE } from "../../core/journal/scrubber";
-import { PROFILE_M } from "../../core/limits";
-import { BenchFlash } from "./cluster";
-import { BenchNode, formatted } from "./node";
+import { PUT, REGISTER } from "../../core/command.ts";
+import { Configuration } from "../../core/configuration.ts";
+import { WHOLE } from "../../core/journal/scrubber.ts";
+import { PROFILE_M } from "../../core/limits.ts";
+import { BenchFlash } from "./cluster.ts";
+import { BenchNode, formatted } from "./node.ts";
 
 const FLASH_BYTES = 512 * 1024;
 const VALUE_BYTES = 4;

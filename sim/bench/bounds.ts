@@ -1,10 +1,15 @@
 /** Counts the work of a boot from an aged flash (aging.ts), and finds the longest turn of each thing that the node does then. */
-import { PUT } from "../../core/command";
-import type { Limits } from "../../core/limits";
-import type { Cipher, Flash } from "../../core/ports";
-import { COUNT_ONLY } from "../../core/range-flags";
-import { OPERATION_LEASE, OPERATION_RANGE, OPERATION_STATUS, OPERATION_WATCH } from "../../core/wire/client-messages";
-import { fullValue, KEY_BYTES, keyOf, Rig, type RigNode, scatteredKey } from "./rig";
+import { PUT } from "../../core/command.ts";
+import type { Limits } from "../../core/limits.ts";
+import type { Cipher, Flash } from "../../core/ports.ts";
+import { COUNT_ONLY } from "../../core/range-flags.ts";
+import {
+	OPERATION_LEASE,
+	OPERATION_RANGE,
+	OPERATION_STATUS,
+	OPERATION_WATCH,
+} from "../../core/wire/client-messages.ts";
+import { fullValue, KEY_BYTES, keyOf, Rig, type RigNode, scatteredKey } from "./rig.ts";
 
 /** Enough for a tree to merge below level 1. */
 const PUTS_MIN = 1200;

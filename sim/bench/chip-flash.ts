@@ -1,5 +1,5 @@
 /** Flash in memory that counts its work, and the time that a chip needs for it. */
-import { BenchFlash } from "./cluster";
+import { BenchFlash } from "./cluster.ts";
 
 /** As in platform/qemu/board/flash.c. */
 const PAGE_BYTES = 256;

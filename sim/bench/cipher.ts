@@ -1,6 +1,6 @@
 /** What the port `Cipher` costs: sealing and opening a datagram, and the hashes of a handshake. */
-import { copy } from "../../core/bytes";
-import { type Cipher, HASH_BYTES, KEY_BYTES, NONCE_BYTES, SEAL_TAG_BYTES } from "../../core/ports";
+import { copy } from "../../core/bytes.ts";
+import { type Cipher, HASH_BYTES, KEY_BYTES, NONCE_BYTES, SEAL_TAG_BYTES } from "../../core/ports.ts";
 
 /** Bytes of the encrypted text: a heartbeat, an append of one entry, and a full datagram. */
 const TEXTS: readonly number[] = Object.freeze([24, 72, 1440]);

@@ -4,16 +4,16 @@
  * The clock stands still while entries are measured, so no heartbeat is among the messages.
  * The measured part allocates nothing.
  */
-import { copy, fill } from "../../core/bytes";
-import { Command, PUT, REGISTER } from "../../core/command";
-import { Configuration, ROLE_VOTER } from "../../core/configuration";
-import { SECRET_BYTES } from "../../core/journal/secret";
-import { DATAGRAM_BYTES, type Limits } from "../../core/limits";
-import type { Clock, Entropy, Flash, Gauges, Network, Trace } from "../../core/ports";
-import { LEADER } from "../../core/raft/data/role";
-import { formatNode } from "../../core/replica/format";
-import type { NodePorts } from "../../core/replica/node-ports";
-import { Replica } from "../../core/replica/replica";
+import { copy, fill } from "../../core/bytes.ts";
+import { Command, PUT, REGISTER } from "../../core/command.ts";
+import { Configuration, ROLE_VOTER } from "../../core/configuration.ts";
+import { SECRET_BYTES } from "../../core/journal/secret.ts";
+import { DATAGRAM_BYTES, type Limits } from "../../core/limits.ts";
+import type { Clock, Entropy, Flash, Gauges, Network, Trace } from "../../core/ports.ts";
+import { LEADER } from "../../core/raft/data/role.ts";
+import { formatNode } from "../../core/replica/format.ts";
+import type { NodePorts } from "../../core/replica/node-ports.ts";
+import { Replica } from "../../core/replica/replica.ts";
 
 const INBOX_DATAGRAMS = 64;
 /** How a cluster with a key seals its frames. */

@@ -2,23 +2,23 @@
  * Five nodes of consensus alone, on the work of scripts/measure/etcd-raft.go: no codec, journal or store. A node hands
  * its messages straight to their receivers, keeps its entries in memory, compacts them, and reads each committed one.
  */
-import { Configuration, ROLE_VOTER } from "../../core/configuration";
-import { ENTRY_COMMAND, ENTRY_HEADER_BYTES, entryLength } from "../../core/entry";
-import { DATAGRAM_BYTES, PROFILE_M } from "../../core/limits";
+import { Configuration, ROLE_VOTER } from "../../core/configuration.ts";
+import { ENTRY_COMMAND, ENTRY_HEADER_BYTES, entryLength } from "../../core/entry.ts";
+import { DATAGRAM_BYTES, PROFILE_M } from "../../core/limits.ts";
 import {
 	APPEND_LAST_INDEX,
 	APPEND_PREVIOUS_INDEX,
 	APPEND_REQUEST,
 	COLUMNS_MAX,
 	Message,
-} from "../../core/raft/data/messages";
-import { NO_SEND } from "../../core/raft/data/outbox";
-import { NO_CALL } from "../../core/raft/data/proposals";
-import { LEADER } from "../../core/raft/data/role";
-import { type Driver, moveEffects } from "../../core/raft/effects";
-import { Raft } from "../../core/raft/raft";
-import { DONE } from "../../core/reasons";
-import { ConfigurationCodec } from "../../core/wire/configuration";
+} from "../../core/raft/data/messages.ts";
+import { NO_SEND } from "../../core/raft/data/outbox.ts";
+import { NO_CALL } from "../../core/raft/data/proposals.ts";
+import { LEADER } from "../../core/raft/data/role.ts";
+import { type Driver, moveEffects } from "../../core/raft/effects.ts";
+import { Raft } from "../../core/raft/raft.ts";
+import { DONE } from "../../core/reasons.ts";
+import { ConfigurationCodec } from "../../core/wire/configuration.ts";
 
 const NODES = 5;
 /** A node that holds twice as many applied entries drops all but so many. */

@@ -1,7 +1,7 @@
 /** How often the Bloom filters of tables err, beside their formula. */
-import { probe } from "../../core/bytes";
-import { keyHash, LINE_BITS, LINE_BYTES, lineOf, PROBES } from "../../core/lsm/filter";
-import { filterLines } from "../../core/lsm/tables";
+import { probe } from "../../core/bytes.ts";
+import { keyHash, LINE_BITS, LINE_BYTES, lineOf, PROBES } from "../../core/lsm/filter.ts";
+import { filterLines } from "../../core/lsm/tables.ts";
 
 /** As in a table of profile F whose pairs have 39 bytes. */
 const KEYS_PER_TABLE = 75;

@@ -2,14 +2,14 @@
  * Measures what an entry costs on the flash of one node: bytes, erases, and how evenly the ring of the log wears. The
  * figures depend on the format alone, so they are the same on every runtime.
  */
-import { ENTRY_COMMAND, ENTRY_HEADER_BYTES, writeEntryHeader } from "../../core/entry";
-import { format } from "../../core/journal/boot/format";
-import { openJournal } from "../../core/journal/boot/open";
-import type { Journal } from "../../core/journal/journal";
-import { planLayout } from "../../core/journal/medium/layout";
-import { REGION_LOG } from "../../core/journal/medium/medium";
-import { PROFILE_M } from "../../core/limits";
-import { MemoryFlash } from "../flash/memory-flash";
+import { ENTRY_COMMAND, ENTRY_HEADER_BYTES, writeEntryHeader } from "../../core/entry.ts";
+import { format } from "../../core/journal/boot/format.ts";
+import { openJournal } from "../../core/journal/boot/open.ts";
+import type { Journal } from "../../core/journal/journal.ts";
+import { planLayout } from "../../core/journal/medium/layout.ts";
+import { REGION_LOG } from "../../core/journal/medium/medium.ts";
+import { PROFILE_M } from "../../core/limits.ts";
+import { MemoryFlash } from "../flash/memory-flash.ts";
 
 const FLASH_BYTES = 1024 * 1024;
 const SECTOR_BYTES = 4096;

@@ -2,12 +2,12 @@
  * How the costs of the store grow with its keys: a put of a key that exists, a deletion with a new put, a get, and a
  * range of 10. They are measured on a single store of profile L, without consensus.
  */
-import { Command, DELETE, GRANT, PUT, REGISTER } from "../../core/command";
-import { ENTRY_COMMAND } from "../../core/entry";
-import { PROFILE_L } from "../../core/limits";
-import { DONE } from "../../core/reasons";
-import { Range } from "../../core/store/range";
-import { Store } from "../../core/store/store";
+import { Command, DELETE, GRANT, PUT, REGISTER } from "../../core/command.ts";
+import { ENTRY_COMMAND } from "../../core/entry.ts";
+import { PROFILE_L } from "../../core/limits.ts";
+import { DONE } from "../../core/reasons.ts";
+import { Range } from "../../core/store/range.ts";
+import { Store } from "../../core/store/store.ts";
 
 export const SIZES: readonly number[] = Object.freeze([100, 1000, 8000]);
 /** The state hash reads every key, so it grows with their number. Members compare it now and then. */

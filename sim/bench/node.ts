@@ -1,15 +1,15 @@
 /** A whole node without the simulator around it, for benchmarks and tests that give it its turns themselves. */
-import { Command, REGISTER } from "../../core/command";
-import { Configuration, ROLE_VOTER } from "../../core/configuration";
-import type { Secrets } from "../../core/journal/secret";
-import type { Limits } from "../../core/limits";
-import { OPENING_BYTES, writeOpening } from "../../core/opening";
-import type { Flash } from "../../core/ports";
-import { formatNode } from "../../core/replica/format";
-import type { Member } from "../../core/replica/member";
-import type { NodePorts } from "../../core/replica/node-ports";
-import { Replica } from "../../core/replica/replica";
-import { STAYING_BUILD } from "../world/builds";
+import { Command, REGISTER } from "../../core/command.ts";
+import { Configuration, ROLE_VOTER } from "../../core/configuration.ts";
+import type { Secrets } from "../../core/journal/secret.ts";
+import type { Limits } from "../../core/limits.ts";
+import { OPENING_BYTES, writeOpening } from "../../core/opening.ts";
+import type { Flash } from "../../core/ports.ts";
+import { formatNode } from "../../core/replica/format.ts";
+import type { Member } from "../../core/replica/member.ts";
+import type { NodePorts } from "../../core/replica/node-ports.ts";
+import { Replica } from "../../core/replica/replica.ts";
+import { STAYING_BUILD } from "../world/builds.ts";
 
 export const CLUSTER = Object.freeze({ clusterHigh: 1, clusterLow: 2, incarnation: 1 });
 

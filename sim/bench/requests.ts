@@ -2,20 +2,20 @@
  * What a client's requests cost: from the datagram that reaches the leader to the answer, over all five nodes. The
  * client's own work is not measured.
  */
-import { copy } from "../../core/bytes";
-import { Call } from "../../core/client/call";
-import { Datagrams } from "../../core/client/datagrams";
-import { Session } from "../../core/client/session";
-import { TransactionBuilder } from "../../core/client/transaction-builder";
-import { GRANT, PUT, REGISTER, TRANSACTION } from "../../core/command";
-import { SECRET_BYTES } from "../../core/journal/secret";
-import { DATAGRAM_BYTES, PROFILE_M } from "../../core/limits";
-import type { Cipher, Network } from "../../core/ports";
-import { GREATER, TARGET_VERSION } from "../../core/program";
-import { DONE } from "../../core/reasons";
-import { ClientNetwork } from "../../core/secure/client-network";
-import { ClientSeal } from "../../core/secure/client-seal";
-import { clientKey } from "../../core/secure/keys";
+import { copy } from "../../core/bytes.ts";
+import { Call } from "../../core/client/call.ts";
+import { Datagrams } from "../../core/client/datagrams.ts";
+import { Session } from "../../core/client/session.ts";
+import { TransactionBuilder } from "../../core/client/transaction-builder.ts";
+import { GRANT, PUT, REGISTER, TRANSACTION } from "../../core/command.ts";
+import { SECRET_BYTES } from "../../core/journal/secret.ts";
+import { DATAGRAM_BYTES, PROFILE_M } from "../../core/limits.ts";
+import type { Cipher, Network } from "../../core/ports.ts";
+import { GREATER, TARGET_VERSION } from "../../core/program.ts";
+import { DONE } from "../../core/reasons.ts";
+import { ClientNetwork } from "../../core/secure/client-network.ts";
+import { ClientSeal } from "../../core/secure/client-seal.ts";
+import { clientKey } from "../../core/secure/keys.ts";
 import {
 	OPERATION_GET,
 	OPERATION_KEEP_ALIVE,
@@ -28,9 +28,9 @@ import {
 	RESPONSE_REASON,
 	RESPONSE_REVISION,
 	RESPONSE_SESSION,
-} from "../../core/wire/client-messages";
-import { BenchCluster, type Sealing } from "./cluster";
-import type { Meter } from "./run";
+} from "../../core/wire/client-messages.ts";
+import { BenchCluster, type Sealing } from "./cluster.ts";
+import type { Meter } from "./run.ts";
 
 /**
  * The measured requests. A watch comes after the puts, because it gets the last one as its event. Leases come last,

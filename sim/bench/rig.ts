@@ -2,18 +2,18 @@
  * A voter that is a majority alone, a learner, and a client, for the worst cases of a boot and of a turn. The same rig ages
  * a flash on the host (aging.ts), and counts instructions on the board (bounds.ts).
  */
-import { Call } from "../../core/client/call";
-import { Datagrams } from "../../core/client/datagrams";
-import { Session } from "../../core/client/session";
-import { type Command, REGISTER } from "../../core/command";
-import { STARTING } from "../../core/journal/status";
-import { DATAGRAM_BYTES, type Limits } from "../../core/limits";
-import type { Cipher, Flash } from "../../core/ports";
-import { DONE } from "../../core/reasons";
-import { LsmReplica } from "../../core/replica/lsm/replica";
-import { RESPONSE_REASON } from "../../core/wire/client-messages";
-import { BenchNetwork } from "./cluster";
-import { BenchNode, CLUSTER } from "./node";
+import { Call } from "../../core/client/call.ts";
+import { Datagrams } from "../../core/client/datagrams.ts";
+import { Session } from "../../core/client/session.ts";
+import { type Command, REGISTER } from "../../core/command.ts";
+import { STARTING } from "../../core/journal/status.ts";
+import { DATAGRAM_BYTES, type Limits } from "../../core/limits.ts";
+import type { Cipher, Flash } from "../../core/ports.ts";
+import { DONE } from "../../core/reasons.ts";
+import { LsmReplica } from "../../core/replica/lsm/replica.ts";
+import { RESPONSE_REASON } from "../../core/wire/client-messages.ts";
+import { BenchNetwork } from "./cluster.ts";
+import { BenchNode, CLUSTER } from "./node.ts";
 
 export const KEY_BYTES = 9;
 /** A prime: the keys are written in an order that is not their own. */

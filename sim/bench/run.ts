@@ -1,7 +1,7 @@
 /** Measures the shapes of the benchmark on any runtime, and prints each as one line of JSON. */
-import { PROFILE_M } from "../../core/limits";
-import { FRAME_BYTES } from "../../core/wire/frame";
-import { BenchCluster, type Sealing } from "./cluster";
+import { PROFILE_M } from "../../core/limits.ts";
+import { FRAME_BYTES } from "../../core/wire/frame.ts";
+import { BenchCluster, type Sealing } from "./cluster.ts";
 
 export const PAYLOAD_BYTES = 16;
 export const FLASH_BYTES = 192 * 1024;

@@ -2,19 +2,19 @@
  * What the LSM tree of profile F costs when it is full: memory, writes and reads. One store applies commands as a replica
  * does, without consensus. Every 1,024 entries it flushes and holds its runs, as for a snapshot.
  */
-import { Command, PUT, REGISTER } from "../../core/command";
-import { ENTRY_COMMAND } from "../../core/entry";
-import { PROFILE_F } from "../../core/limits";
-import { FLUSHES_PER_MERGE, levelTables } from "../../core/lsm/compaction";
-import { PRESENT, SNAPSHOTS } from "../../core/lsm/runs";
-import { BLOCK_BYTES } from "../../core/lsm/tables";
-import { Tree } from "../../core/lsm/tree";
-import { DONE } from "../../core/reasons";
-import { TreeEngine } from "../../core/store/lsm/engine";
-import { Store } from "../../core/store/store";
-import { MemoryFlash } from "../flash/memory-flash";
-import { Random } from "../random";
-import type { Meter } from "./run";
+import { Command, PUT, REGISTER } from "../../core/command.ts";
+import { ENTRY_COMMAND } from "../../core/entry.ts";
+import { PROFILE_F } from "../../core/limits.ts";
+import { FLUSHES_PER_MERGE, levelTables } from "../../core/lsm/compaction.ts";
+import { PRESENT, SNAPSHOTS } from "../../core/lsm/runs.ts";
+import { BLOCK_BYTES } from "../../core/lsm/tables.ts";
+import { Tree } from "../../core/lsm/tree.ts";
+import { DONE } from "../../core/reasons.ts";
+import { TreeEngine } from "../../core/store/lsm/engine.ts";
+import { Store } from "../../core/store/store.ts";
+import { MemoryFlash } from "../flash/memory-flash.ts";
+import { Random } from "../random.ts";
+import type { Meter } from "./run.ts";
 
 const KEY_BYTES = 9;
 /** With its key and both heads a pair has 14 to 64 bytes, and 39 on average: 10,000 of them are nearly 384 KiB. */

@@ -2,16 +2,16 @@
  * The longest turns of profile F, and whether a member catches up while clients write. The cluster has voters, which are
  * a majority alone, and a late member. Each node has its own time, which its processor and a chip's flash move on.
  */
-import { DELETE_RANGE, GRANT, PUT, PUT_LEASED, REGISTER, REVOKE } from "../../core/command";
-import { Configuration, ROLE_LEARNER, ROLE_VOTER } from "../../core/configuration";
-import { HIGHEST_LEVEL } from "../../core/level";
-import { type Limits, PROFILE_F } from "../../core/limits";
-import { DONE } from "../../core/reasons";
-import { LsmReplica } from "../../core/replica/lsm/replica";
-import { ChipFlash } from "./chip-flash";
-import { BenchNetwork } from "./cluster";
-import { BenchNode, formatted } from "./node";
-import { KEY_BYTES, keyOf, STRIDE } from "./rig";
+import { DELETE_RANGE, GRANT, PUT, PUT_LEASED, REGISTER, REVOKE } from "../../core/command.ts";
+import { Configuration, ROLE_LEARNER, ROLE_VOTER } from "../../core/configuration.ts";
+import { HIGHEST_LEVEL } from "../../core/level.ts";
+import { type Limits, PROFILE_F } from "../../core/limits.ts";
+import { DONE } from "../../core/reasons.ts";
+import { LsmReplica } from "../../core/replica/lsm/replica.ts";
+import { ChipFlash } from "./chip-flash.ts";
+import { BenchNetwork } from "./cluster.ts";
+import { BenchNode, formatted } from "./node.ts";
+import { KEY_BYTES, keyOf, STRIDE } from "./rig.ts";
 
 /** Lines that `measureTurns` prints. */
 export const TURN_LINES = 6;

@@ -3,13 +3,13 @@
  * alone, so a command is committed as soon as it is written. Its flash takes a chip's time. Eight clients write without
  * a pause: each sends its next command when the last one is answered.
  */
-import { DELETE, GRANT, PUT, REGISTER } from "../../core/command";
-import { PROFILE_M } from "../../core/limits";
-import { DONE } from "../../core/reasons";
-import type { Member } from "../../core/replica/member";
-import type { Application } from "../../core/replica/node-ports";
-import { ChipFlash, ERASE_MICROSECONDS } from "./chip-flash";
-import { BenchNode, formatted } from "./node";
+import { DELETE, GRANT, PUT, REGISTER } from "../../core/command.ts";
+import { PROFILE_M } from "../../core/limits.ts";
+import { DONE } from "../../core/reasons.ts";
+import type { Member } from "../../core/replica/member.ts";
+import type { Application } from "../../core/replica/node-ports.ts";
+import { ChipFlash, ERASE_MICROSECONDS } from "./chip-flash.ts";
+import { BenchNode, formatted } from "./node.ts";
 
 /** As the partition of platform/qemu/board/flash.c. */
 const FLASH_BYTES = 1024 * 1024;

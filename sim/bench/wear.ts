@@ -2,15 +2,15 @@
  * How long a flash lasts at one write a second. A whole node takes single puts, and the flash counts the erases of each
  * sector. The sector that is erased most decides.
  */
-import { PUT, REGISTER } from "../../core/command";
-import { gapEnd, movesMax } from "../../core/journal/slot-moves";
-import { ERASES_MAX } from "../../core/journal/wear";
-import { HIGHEST_LEVEL } from "../../core/level";
-import { PROFILE_A, PROFILE_F, PROFILE_F_PARTITION_BYTES, PROFILE_M } from "../../core/limits";
-import { LsmReplica } from "../../core/replica/lsm/replica";
-import { MemoryFlash } from "../flash/memory-flash";
-import { Random } from "../random";
-import { BenchNode, formatted } from "./node";
+import { PUT, REGISTER } from "../../core/command.ts";
+import { gapEnd, movesMax } from "../../core/journal/slot-moves.ts";
+import { ERASES_MAX } from "../../core/journal/wear.ts";
+import { HIGHEST_LEVEL } from "../../core/level.ts";
+import { PROFILE_A, PROFILE_F, PROFILE_F_PARTITION_BYTES, PROFILE_M } from "../../core/limits.ts";
+import { LsmReplica } from "../../core/replica/lsm/replica.ts";
+import { MemoryFlash } from "../flash/memory-flash.ts";
+import { Random } from "../random.ts";
+import { BenchNode, formatted } from "./node.ts";
 
 const SECTOR_BYTES = 4096;
 const KEY_BYTES = 8;

@@ -1,8 +1,8 @@
 /** Counts hand-overs that leaders begin by themselves: to a higher priority, after their own removal, or by hints. */
-import { EVENT_LEADER, EVENT_TRANSFER_BEGIN } from "../../core/events";
-import { NO_CALL } from "../../core/raft/data/proposals";
-import type { SimulatedNode } from "../world/node";
-import type { Services } from "../world/services";
+import { EVENT_LEADER, EVENT_TRANSFER_BEGIN } from "../../core/events.ts";
+import { NO_CALL } from "../../core/raft/data/proposals.ts";
+import type { SimulatedNode } from "../world/node.ts";
+import type { Services } from "../world/services.ts";
 
 export class HandOvers {
 	private readonly services: Services;

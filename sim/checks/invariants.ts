@@ -3,14 +3,20 @@
  * promise before it is durable, one vote in a term, commits only of entries that a majority holds), and numbers that
  * must never fall. Each check looks at what has changed, on the node that changed it.
  */
-import { crc32c } from "../../core/bytes";
-import type { Configuration } from "../../core/configuration";
-import { ENTRY_COMMAND, ENTRY_HEADER_BYTES, ENTRY_WITHHELD, entryLength, entryType } from "../../core/entry";
-import { EVENT_ADDRESS, EVENT_DIFFERS, EVENT_LEADER, EVENT_REBUILT, EVENT_SNAPSHOT_INSTALLED } from "../../core/events";
-import type { Journal } from "../../core/journal/journal";
-import { LEVEL_NOT_SPOKEN, OTHER_LIMITS, statusName, UNFORMATTED } from "../../core/journal/status";
-import { DATAGRAM_BYTES } from "../../core/limits";
-import { speaks } from "../../core/raft/data/levels";
+import { crc32c } from "../../core/bytes.ts";
+import type { Configuration } from "../../core/configuration.ts";
+import { ENTRY_COMMAND, ENTRY_HEADER_BYTES, ENTRY_WITHHELD, entryLength, entryType } from "../../core/entry.ts";
+import {
+	EVENT_ADDRESS,
+	EVENT_DIFFERS,
+	EVENT_LEADER,
+	EVENT_REBUILT,
+	EVENT_SNAPSHOT_INSTALLED,
+} from "../../core/events.ts";
+import type { Journal } from "../../core/journal/journal.ts";
+import { LEVEL_NOT_SPOKEN, OTHER_LIMITS, statusName, UNFORMATTED } from "../../core/journal/status.ts";
+import { DATAGRAM_BYTES } from "../../core/limits.ts";
+import { speaks } from "../../core/raft/data/levels.ts";
 import {
 	APPEND_ACCEPTED,
 	APPEND_RESPONSE,
@@ -23,23 +29,23 @@ import {
 	VOTE_REQUEST,
 	VOTE_RESPONSE,
 	VOTE_RESPONSE_GRANTED,
-} from "../../core/raft/data/messages";
-import { LEADER } from "../../core/raft/data/role";
-import type { Raft } from "../../core/raft/raft";
-import { STATE_DIFFERS } from "../../core/reasons";
-import type { Member } from "../../core/replica/member";
-import type { Store } from "../../core/store/store";
-import { Codec } from "../../core/wire/codec";
-import { ConfigurationCodec } from "../../core/wire/configuration";
-import { TAG_BYTES } from "../../core/wire/frame";
-import { hashWithoutFlips } from "../faults/memory-strikes";
-import { NEXT_LEVEL } from "../world/builds";
-import { isKept, isMajority } from "../world/electorate";
-import type { SimulatedNode } from "../world/node";
-import type { World } from "../world/world";
-import { footprint } from "./footprint";
-import { Leadership } from "./leadership";
-import { Ledger } from "./ledger";
+} from "../../core/raft/data/messages.ts";
+import { LEADER } from "../../core/raft/data/role.ts";
+import type { Raft } from "../../core/raft/raft.ts";
+import { STATE_DIFFERS } from "../../core/reasons.ts";
+import type { Member } from "../../core/replica/member.ts";
+import type { Store } from "../../core/store/store.ts";
+import { Codec } from "../../core/wire/codec.ts";
+import { ConfigurationCodec } from "../../core/wire/configuration.ts";
+import { TAG_BYTES } from "../../core/wire/frame.ts";
+import { hashWithoutFlips } from "../faults/memory-strikes.ts";
+import { NEXT_LEVEL } from "../world/builds.ts";
+import { isKept, isMajority } from "../world/electorate.ts";
+import type { SimulatedNode } from "../world/node.ts";
+import type { World } from "../world/world.ts";
+import { footprint } from "./footprint.ts";
+import { Leadership } from "./leadership.ts";
+import { Ledger } from "./ledger.ts";
 
 /** Offset of the receiver in a frame's header. */
 const RECEIVER_AT = 7;

@@ -3,14 +3,14 @@
  * Raft's properties depend on these. A mistake shows here long before it costs an entry, which takes several
  * more accidents in the right order.
  */
-import { NOBODY } from "../../core/configuration";
-import type { Journal } from "../../core/journal/journal";
-import { SNAPSHOT } from "../../core/raft/data/progress";
-import { LEADER } from "../../core/raft/data/role";
-import type { Raft } from "../../core/raft/raft";
-import { isMajority } from "../world/electorate";
-import type { SimulatedNode } from "../world/node";
-import type { World } from "../world/world";
+import { NOBODY } from "../../core/configuration.ts";
+import type { Journal } from "../../core/journal/journal.ts";
+import { SNAPSHOT } from "../../core/raft/data/progress.ts";
+import { LEADER } from "../../core/raft/data/role.ts";
+import type { Raft } from "../../core/raft/raft.ts";
+import { isMajority } from "../world/electorate.ts";
+import type { SimulatedNode } from "../world/node.ts";
+import type { World } from "../world/world.ts";
 
 /** The last observation of a leader. */
 class Led {

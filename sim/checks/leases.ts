@@ -3,13 +3,13 @@
  * Where clocks err by more than leases allow for, the promise breaks; then the checks count instead of throwing.
  */
 
-import { EVENT_LEADER } from "../../core/events";
-import { COUNTER_LEASE_READS } from "../../core/raft/data/counters";
-import { holdsLease } from "../../core/raft/rules/lease";
-import type { Operation } from "../history/history";
-import type { SimulatedNode } from "../world/node";
-import type { Services } from "../world/services";
-import type { World } from "../world/world";
+import { EVENT_LEADER } from "../../core/events.ts";
+import { COUNTER_LEASE_READS } from "../../core/raft/data/counters.ts";
+import { holdsLease } from "../../core/raft/rules/lease.ts";
+import type { Operation } from "../history/history.ts";
+import type { SimulatedNode } from "../world/node.ts";
+import type { Services } from "../world/services.ts";
+import type { World } from "../world/world.ts";
 
 export class Leases {
 	private readonly world: World;

@@ -8,22 +8,28 @@
  * A follower's age does not say how far behind the leader it was. The run counts how often the state was older
  * than the age.
  */
-import { EVENT_LEADER } from "../../core/events";
-import { DATAGRAM_BYTES } from "../../core/limits";
-import { APPEND_REQUEST, Message, QUIET_REQUEST, SNAPSHOT_REQUEST, TIMEOUT_NOW } from "../../core/raft/data/messages";
-import { DONE, KEY_NOT_FOUND, REVISION_NOT_REACHED } from "../../core/reasons";
-import { AGE_UNKNOWN } from "../../core/wire/client-messages";
-import { Codec } from "../../core/wire/codec";
-import { TAG_BYTES } from "../../core/wire/frame";
-import { answerWithoutFlips } from "../faults/memory-strikes";
-import { isInRange } from "../history/effects";
-import { type Answer, answerOf, type Operation } from "../history/history";
-import { isWrite } from "../history/timeline";
-import type { LocalAnswer, NodeQuestion } from "../world/client";
-import type { SimulatedNode } from "../world/node";
-import type { Services } from "../world/services";
-import type { World } from "../world/world";
-import type { Ledger } from "./ledger";
+import { EVENT_LEADER } from "../../core/events.ts";
+import { DATAGRAM_BYTES } from "../../core/limits.ts";
+import {
+	APPEND_REQUEST,
+	Message,
+	QUIET_REQUEST,
+	SNAPSHOT_REQUEST,
+	TIMEOUT_NOW,
+} from "../../core/raft/data/messages.ts";
+import { DONE, KEY_NOT_FOUND, REVISION_NOT_REACHED } from "../../core/reasons.ts";
+import { AGE_UNKNOWN } from "../../core/wire/client-messages.ts";
+import { Codec } from "../../core/wire/codec.ts";
+import { TAG_BYTES } from "../../core/wire/frame.ts";
+import { answerWithoutFlips } from "../faults/memory-strikes.ts";
+import { isInRange } from "../history/effects.ts";
+import { type Answer, answerOf, type Operation } from "../history/history.ts";
+import { isWrite } from "../history/timeline.ts";
+import type { LocalAnswer, NodeQuestion } from "../world/client.ts";
+import type { SimulatedNode } from "../world/node.ts";
+import type { Services } from "../world/services.ts";
+import type { World } from "../world/world.ts";
+import type { Ledger } from "./ledger.ts";
 
 /** Kinds of messages that only a leader sends. */
 const OF_LEADERS: readonly number[] = Object.freeze([APPEND_REQUEST, SNAPSHOT_REQUEST, TIMEOUT_NOW, QUIET_REQUEST]);

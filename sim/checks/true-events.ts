@@ -2,11 +2,11 @@
  * Every change of a key that truly happened, by revision. The first node that reaches a revision shows it: which live
  * keys have it, and which keys are gone. This does not look at the node's history, which watches are served from.
  */
-import { NO_LEASE } from "../../core/store/leases";
-import type { Store } from "../../core/store/store";
-import { turnedBack } from "../faults/memory-strikes";
-import { hexOf } from "../history/history";
-import type { SimulatedNode } from "../world/node";
+import { NO_LEASE } from "../../core/store/leases.ts";
+import type { Store } from "../../core/store/store.ts";
+import { turnedBack } from "../faults/memory-strikes.ts";
+import { hexOf } from "../history/history.ts";
+import type { SimulatedNode } from "../world/node.ts";
 
 /** A change of a key. Keys and values are in hexadecimal digits. */
 export interface TrueEvent {

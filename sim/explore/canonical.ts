@@ -9,8 +9,8 @@
  *
  * What a node keeps from an earlier role stays, because the exploration tests that the core resets it.
  */
-import { assert } from "../../core/assert";
-import type { Log } from "../../core/raft/data/log";
+import { assert } from "../../core/assert.ts";
+import type { Log } from "../../core/raft/data/log.ts";
 import {
 	APPEND_LAST_INDEX,
 	APPEND_PREVIOUS_INDEX,
@@ -31,9 +31,9 @@ import {
 	VOTE_REQUEST_COLUMNS,
 	VOTE_RESPONSE,
 	VOTE_RESPONSE_COLUMNS,
-} from "../../core/raft/data/messages";
-import type { Outbox } from "../../core/raft/data/outbox";
-import type { Raft } from "../../core/raft/raft";
+} from "../../core/raft/data/messages.ts";
+import type { Outbox } from "../../core/raft/data/outbox.ts";
+import type { Raft } from "../../core/raft/raft.ts";
 
 /** Private fields of the core. */
 interface Ring {

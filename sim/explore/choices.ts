@@ -2,18 +2,18 @@
  * Everything that can happen to a node besides a message: a list of small actions, each with the bound that it
  * spends. To explore something new, add it here.
  */
-import { ENTRY_COMMAND } from "../../core/entry";
-import { NO_CALL } from "../../core/raft/data/proposals";
-import { LEADER } from "../../core/raft/data/role";
-import { changeConfiguration } from "../../core/raft/rules/change";
-import { transferLeadership } from "../../core/raft/rules/transfer";
-import { heartbeat, probeLeader } from "../../core/raft/tick";
-import { DONE } from "../../core/reasons";
-import type { Bounds, Spendable } from "./bounds";
-import { asked, restarted } from "./happenings";
-import { changeCall, FIRST_READ } from "./history";
-import { fillConfiguration } from "./members";
-import type { Node, NodeState } from "./node";
+import { ENTRY_COMMAND } from "../../core/entry.ts";
+import { NO_CALL } from "../../core/raft/data/proposals.ts";
+import { LEADER } from "../../core/raft/data/role.ts";
+import { changeConfiguration } from "../../core/raft/rules/change.ts";
+import { transferLeadership } from "../../core/raft/rules/transfer.ts";
+import { heartbeat, probeLeader } from "../../core/raft/tick.ts";
+import { DONE } from "../../core/reasons.ts";
+import type { Bounds, Spendable } from "./bounds.ts";
+import { asked, restarted } from "./happenings.ts";
+import { changeCall, FIRST_READ } from "./history.ts";
+import { fillConfiguration } from "./members.ts";
+import type { Node, NodeState } from "./node.ts";
 
 export interface Choice {
 	/** Description of the action, as in "node 1 …". */

@@ -2,7 +2,7 @@
  * Messages in flight: the row of integers and the entries that the core sent, as plain numbers. Equal messages
  * share one number.
  */
-import { assert } from "../../core/assert";
+import { assert } from "../../core/assert.ts";
 import {
 	ENTRY_COMMAND,
 	ENTRY_CONFIGURATION,
@@ -12,7 +12,7 @@ import {
 	entryTerm,
 	entryType,
 	writeEntryHeader,
-} from "../../core/entry";
+} from "../../core/entry.ts";
 import {
 	APPEND_COMMIT_INDEX,
 	APPEND_PREVIOUS_INDEX,
@@ -40,9 +40,9 @@ import {
 	VOTE_LAST_TERM,
 	VOTE_REQUEST,
 	VOTE_RESPONSE_GRANTED,
-} from "../../core/raft/data/messages";
-import { type MembersCodec, textOfMembers } from "./members";
-import { Table } from "./table";
+} from "../../core/raft/data/messages.ts";
+import { type MembersCodec, textOfMembers } from "./members.ts";
+import { Table } from "./table.ts";
 
 /** A command is identified by its one byte, 1 to 15; 0 is a no-op or a configuration. */
 const COMMANDS = 16;

@@ -15,11 +15,11 @@
  * without effect stays in flight, and a leader that was not heard for a long time counts as heard until that matters
  * (steps.ts).
  */
-import type { Bounds } from "./bounds";
-import { Model, Violation } from "./model";
-import { type Event, eventOf, Path } from "./path";
-import { Numbers, States } from "./states";
-import { Symmetry } from "./symmetry";
+import type { Bounds } from "./bounds.ts";
+import { Model, Violation } from "./model.ts";
+import { type Event, eventOf, Path } from "./path.ts";
+import { Numbers, States } from "./states.ts";
+import { Symmetry } from "./symmetry.ts";
 
 export interface Result {
 	/** The broken property with an explanation, or null. */

@@ -3,14 +3,14 @@
  * calls that wait for an answer. The invariants use them, but the nodes do not know them. The history is a part of the
  * explored state.
  */
-import { VOTE_REQUEST, VOTE_RESPONSE, VOTE_RESPONSE_GRANTED } from "../../core/raft/data/messages";
-import { LEADER } from "../../core/raft/data/role";
-import { DONE } from "../../core/reasons";
-import { commandOf, type Datagrams, entriesText, membersIn } from "./datagrams";
-import { ANSWERED, APPLIED, ASKED, type Happening, RESTARTED } from "./happenings";
-import { isQuorumOf, textOfMembers } from "./members";
-import type { NodeState, Step } from "./node";
-import { Table } from "./table";
+import { VOTE_REQUEST, VOTE_RESPONSE, VOTE_RESPONSE_GRANTED } from "../../core/raft/data/messages.ts";
+import { LEADER } from "../../core/raft/data/role.ts";
+import { DONE } from "../../core/reasons.ts";
+import { commandOf, type Datagrams, entriesText, membersIn } from "./datagrams.ts";
+import { ANSWERED, APPLIED, ASKED, type Happening, RESTARTED } from "./happenings.ts";
+import { isQuorumOf, textOfMembers } from "./members.ts";
+import type { NodeState, Step } from "./node.ts";
+import { Table } from "./table.ts";
 
 /**
  * Calls below this number are commands, identified by their byte. Then come reads, then changes of the configuration.

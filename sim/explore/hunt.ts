@@ -2,12 +2,12 @@
  * Random walks through bounds that are too wide for a complete search. They go deep but do not cover everything,
  * and the path to a violation is not the shortest one.
  */
-import { Random } from "../../core/raft/data/random";
-import { type Bounds, DEFAULT_BOUNDS } from "./bounds";
-import { CHOICES } from "./choices";
-import { Model, Violation } from "./model";
-import { type Event, eventOf, Path } from "./path";
-import { Symmetry } from "./symmetry";
+import { Random } from "../../core/raft/data/random.ts";
+import { type Bounds, DEFAULT_BOUNDS } from "./bounds.ts";
+import { CHOICES } from "./choices.ts";
+import { Model, Violation } from "./model.ts";
+import { type Event, eventOf, Path } from "./path.ts";
+import { Symmetry } from "./symmetry.ts";
 
 /** Several elections, writes, reads and crashes, all in one walk. */
 export const HUNT_BOUNDS: Bounds = Object.freeze({

@@ -1,5 +1,5 @@
 /** What must hold in every state and every step: figure 3 of the Raft paper and the conditions behind it. */
-import { NOBODY } from "../../core/configuration";
+import { NOBODY } from "../../core/configuration.ts";
 import {
 	APPEND_ACCEPTED,
 	APPEND_RESPONSE,
@@ -11,13 +11,13 @@ import {
 	VOTE_REQUEST,
 	VOTE_RESPONSE,
 	VOTE_RESPONSE_GRANTED,
-} from "../../core/raft/data/messages";
-import { LEADER } from "../../core/raft/data/role";
-import { type Datagram, type Datagrams, entriesText, membersIn, termOf } from "./datagrams";
-import { RESTARTED } from "./happenings";
-import { type History, Violation } from "./history";
-import { isQuorumOf, textOfMembers } from "./members";
-import type { NodeState, Step } from "./node";
+} from "../../core/raft/data/messages.ts";
+import { LEADER } from "../../core/raft/data/role.ts";
+import { type Datagram, type Datagrams, entriesText, membersIn, termOf } from "./datagrams.ts";
+import { RESTARTED } from "./happenings.ts";
+import { type History, Violation } from "./history.ts";
+import { isQuorumOf, textOfMembers } from "./members.ts";
+import type { NodeState, Step } from "./node.ts";
 
 /** Checks one step of one node, independently of the others. Runs once for each step; throws a Violation. */
 export function checkStep(before: NodeState, after: NodeState, step: Step, datagrams: Datagrams): void {

@@ -4,11 +4,11 @@
  * Leaders send heartbeats and check their quorum. Then one node after another stands for election, and all messages
  * arrive. If no order of candidates produces a leader, the cluster is stuck forever.
  */
-import { LEADER } from "../../core/raft/data/role";
-import type { Bounds } from "./bounds";
-import { HEARTBEATS, LOOKS, STANDS, WRITTEN } from "./choices";
-import { Violation } from "./history";
-import type { Steps } from "./steps";
+import { LEADER } from "../../core/raft/data/role.ts";
+import type { Bounds } from "./bounds.ts";
+import { HEARTBEATS, LOOKS, STANDS, WRITTEN } from "./choices.ts";
+import { Violation } from "./history.ts";
+import type { Steps } from "./steps.ts";
 
 /** Number of candidates, one after another: the first may learn a term, or wait for a write, before it can win. */
 const CANDIDATES_MAX = 3;

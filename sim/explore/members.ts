@@ -3,7 +3,7 @@
  * in the outgoing half of a joint configuration. A node has the same slot on every node, given by its id. Quorums are
  * defined here again, as simply as in the paper, because the core's own arithmetic is under test.
  */
-import { assert } from "../../core/assert";
+import { assert } from "../../core/assert.ts";
 import {
 	Configuration,
 	isVoting,
@@ -12,9 +12,9 @@ import {
 	ROLE_NONE,
 	ROLE_VOTER,
 	ROLE_WITNESS,
-} from "../../core/configuration";
-import { FIRST_LEVEL } from "../../core/raft/data/levels";
-import { ConfigurationCodec } from "../../core/wire/configuration";
+} from "../../core/configuration.ts";
+import { FIRST_LEVEL } from "../../core/raft/data/levels.ts";
+import { ConfigurationCodec } from "../../core/wire/configuration.ts";
 
 const ROLE_BITS = 2;
 const NODE_BITS = 4;

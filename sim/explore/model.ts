@@ -3,18 +3,18 @@
  * the history, the used part of the bounds, and the numbers of the messages in flight, in ascending order. `expand`
  * finds the rows that can follow.
  */
-import { LEADER } from "../../core/raft/data/role";
-import { type Bounds, SPENDABLE, SPENT_MAX, spend, spentOf } from "./bounds";
-import { CHOICES } from "./choices";
-import { Datagrams } from "./datagrams";
-import { Histories, Violation } from "./history";
-import { checkCommit, checkState } from "./invariants";
-import { Liveness } from "./liveness";
-import { membersOfText } from "./members";
-import { Node, type NodeState, type Step } from "./node";
-import { lead } from "./prelude";
-import { ordersOf } from "./renaming";
-import { Steps } from "./steps";
+import { LEADER } from "../../core/raft/data/role.ts";
+import { type Bounds, SPENDABLE, SPENT_MAX, spend, spentOf } from "./bounds.ts";
+import { CHOICES } from "./choices.ts";
+import { Datagrams } from "./datagrams.ts";
+import { Histories, Violation } from "./history.ts";
+import { checkCommit, checkState } from "./invariants.ts";
+import { Liveness } from "./liveness.ts";
+import { membersOfText } from "./members.ts";
+import { Node, type NodeState, type Step } from "./node.ts";
+import { lead } from "./prelude.ts";
+import { ordersOf } from "./renaming.ts";
+import { Steps } from "./steps.ts";
 
 /** @param settings roles, one letter for each slot @returns for each slot its roles in all settings */
 function classesOf(nodes: number, settings: readonly string[]): string[] {

@@ -3,33 +3,33 @@
  * The core's response depends only on state and input, so the same step never runs twice. That makes the
  * exploration fast: states of the cluster are tuples of numbers, and most steps are looked up.
  */
-import { assert } from "../../core/assert";
-import { Configuration, NOBODY } from "../../core/configuration";
-import { ENTRY_HEADER_BYTES, entryLength } from "../../core/entry";
-import { DATAGRAM_BYTES, type Limits, PROFILE_S } from "../../core/limits";
-import { BUILD, FIRST_LEVEL } from "../../core/raft/data/levels";
-import { APPEND_REQUEST, COLUMNS_MAX, Message } from "../../core/raft/data/messages";
-import { NO_SEND } from "../../core/raft/data/outbox";
-import { NO_CALL } from "../../core/raft/data/proposals";
-import { LEADER } from "../../core/raft/data/role";
-import { type Driver, moveEffects } from "../../core/raft/effects";
-import { Raft } from "../../core/raft/raft";
+import { assert } from "../../core/assert.ts";
+import { Configuration, NOBODY } from "../../core/configuration.ts";
+import { ENTRY_HEADER_BYTES, entryLength } from "../../core/entry.ts";
+import { DATAGRAM_BYTES, type Limits, PROFILE_S } from "../../core/limits.ts";
+import { BUILD, FIRST_LEVEL } from "../../core/raft/data/levels.ts";
+import { APPEND_REQUEST, COLUMNS_MAX, Message } from "../../core/raft/data/messages.ts";
+import { NO_SEND } from "../../core/raft/data/outbox.ts";
+import { NO_CALL } from "../../core/raft/data/proposals.ts";
+import { LEADER } from "../../core/raft/data/role.ts";
+import { type Driver, moveEffects } from "../../core/raft/effects.ts";
+import { Raft } from "../../core/raft/raft.ts";
 import {
 	recoverConfiguration,
 	recoverEntry,
 	recoverHardState,
 	recoverLog,
 	recoverSnapshot,
-} from "../../core/raft/recovery";
-import { DONE } from "../../core/reasons";
-import { ConfigurationCodec } from "../../core/wire/configuration";
-import { COLUMNS, canonicalize, coarsen, entriesOf } from "./canonical";
-import { type Datagrams, membersIn, readEntry, termOf, writeEntry } from "./datagrams";
-import { Fields } from "./fields";
-import { answered, applied, type Happening } from "./happenings";
-import { fillConfiguration, MembersCodec, membersOf } from "./members";
-import { renamePlaces } from "./renaming";
-import { Table } from "./table";
+} from "../../core/raft/recovery.ts";
+import { DONE } from "../../core/reasons.ts";
+import { ConfigurationCodec } from "../../core/wire/configuration.ts";
+import { COLUMNS, canonicalize, coarsen, entriesOf } from "./canonical.ts";
+import { type Datagrams, membersIn, readEntry, termOf, writeEntry } from "./datagrams.ts";
+import { Fields } from "./fields.ts";
+import { answered, applied, type Happening } from "./happenings.ts";
+import { fillConfiguration, MembersCodec, membersOf } from "./members.ts";
+import { renamePlaces } from "./renaming.ts";
+import { Table } from "./table.ts";
 
 /** The consensus of a node before its first step. */
 function blankRaft(limits: Limits, configuration: Configuration, slot: number): Raft {

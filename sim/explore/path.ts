@@ -1,10 +1,10 @@
 /** Describes how a state was reached: one line for each event. */
-import { CANDIDATE, FOLLOWER, LEADER, PRE_CANDIDATE } from "../../core/raft/data/role";
-import { CHOICES } from "./choices";
-import { contentText } from "./datagrams";
-import type { Act, Model } from "./model";
-import type { NodeState } from "./node";
-import type { Symmetry } from "./symmetry";
+import { CANDIDATE, FOLLOWER, LEADER, PRE_CANDIDATE } from "../../core/raft/data/role.ts";
+import { CHOICES } from "./choices.ts";
+import { contentText } from "./datagrams.ts";
+import type { Act, Model } from "./model.ts";
+import type { NodeState } from "./node.ts";
+import type { Symmetry } from "./symmetry.ts";
 
 /** An event, with the nodes' names in the row in which it happened. */
 export interface Event {

@@ -2,13 +2,13 @@
  * How a setting begins: one node is elected, and all messages arrive at once and in order. From there, a change
  * of the members is only a few steps away.
  */
-import { assert } from "../../core/assert";
-import { LEADER } from "../../core/raft/data/role";
-import { heartbeat } from "../../core/raft/tick";
-import { type Datagrams, fill } from "./datagrams";
-import type { Histories } from "./history";
-import { checkStep } from "./invariants";
-import type { Node } from "./node";
+import { assert } from "../../core/assert.ts";
+import { LEADER } from "../../core/raft/data/role.ts";
+import { heartbeat } from "../../core/raft/tick.ts";
+import { type Datagrams, fill } from "./datagrams.ts";
+import type { Histories } from "./history.ts";
+import { checkStep } from "./invariants.ts";
+import type { Node } from "./node.ts";
 
 /** Tables that give the numbers in a row of the model their meaning. */
 interface Tables {

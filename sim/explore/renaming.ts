@@ -3,8 +3,8 @@
  * names. So only one naming of each state is explored. Every field that names a slot must be renamed here. A test in
  * test/sim/explore finds a forgotten field: there, a step of the renamed node must be the renamed step of the node.
  */
-import { NOBODY } from "../../core/configuration";
-import type { Raft } from "../../core/raft/raft";
+import { NOBODY } from "../../core/configuration.ts";
+import type { Raft } from "../../core/raft/raft.ts";
 
 /** All orders of this many slots; the first changes nothing. */
 export function ordersOf(slots: number): number[][] {

@@ -1,10 +1,10 @@
 /** The steps of the core: the result of each input in each state of a node. Each step runs once and is remembered. */
-import { PRE_VOTE_REQUEST, TRANSFER_VOTE_REQUEST, VOTE_REQUEST } from "../../core/raft/data/messages";
-import { SPENT_MAX } from "./bounds";
-import { CHOICES } from "./choices";
-import { type Datagrams, fill } from "./datagrams";
-import { checkStep } from "./invariants";
-import type { Node, Step } from "./node";
+import { PRE_VOTE_REQUEST, TRANSFER_VOTE_REQUEST, VOTE_REQUEST } from "../../core/raft/data/messages.ts";
+import { SPENT_MAX } from "./bounds.ts";
+import { CHOICES } from "./choices.ts";
+import { type Datagrams, fill } from "./datagrams.ts";
+import { checkStep } from "./invariants.ts";
+import type { Node, Step } from "./node.ts";
 
 /** Numbers of inputs: of a choice with the number of its earlier uses, or of a message. */
 const MESSAGE_INPUTS = 0x1000;

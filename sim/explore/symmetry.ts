@@ -2,7 +2,7 @@
  * Chooses one naming of a state to explore. Exchangeable nodes stand in ascending order of their state without slots.
  * Among the remaining orders, the smallest row is chosen.
  */
-import type { Model } from "./model";
+import type { Model } from "./model.ts";
 
 export class Symmetry {
 	private readonly model: Model;

@@ -1,10 +1,10 @@
 /** The router assigns other addresses, as it does after a power cut that made it forget its leases. */
-import type { Configuration } from "../../core/configuration";
-import type { FaultName } from "../options/names";
-import type { Options } from "../options/options";
-import { hasMember } from "../world/electorate";
-import type { SimulatedNode } from "../world/node";
-import type { World } from "../world/world";
+import type { Configuration } from "../../core/configuration.ts";
+import type { FaultName } from "../options/names.ts";
+import type { Options } from "../options/options.ts";
+import { hasMember } from "../world/electorate.ts";
+import type { SimulatedNode } from "../world/node.ts";
+import type { World } from "../world/world.ts";
 
 /** Faults of the router. */
 export type AddressFault = "address swap" | "address rotation" | "new address" | "new addresses";

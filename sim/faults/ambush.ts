@@ -3,12 +3,12 @@
  * rare in production and becomes common here.
  */
 
-import { cutsErase } from "../flash/simulated-flash";
-import type { FaultName } from "../options/names";
-import type { Options } from "../options/options";
-import type { SimulatedNode } from "../world/node";
-import type { World } from "../world/world";
-import { STATES, type StateName, visitStates } from "./states";
+import { cutsErase } from "../flash/simulated-flash.ts";
+import type { FaultName } from "../options/names.ts";
+import type { Options } from "../options/options.ts";
+import type { SimulatedNode } from "../world/node.ts";
+import type { World } from "../world/world.ts";
+import { STATES, type StateName, visitStates } from "./states.ts";
 
 /** States that few runs reach. */
 const RARE: readonly StateName[] = Object.freeze(["sending a snapshot", "receiving a snapshot", "log full"]);

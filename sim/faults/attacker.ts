@@ -5,10 +5,10 @@
  * It stands between nodes and their cryptography. So it also sees what a node takes: only what another one has sealed, and
  * that once. No nonce may serve twice with the same key.
  */
-import { type Cipher, SEAL_TAG_BYTES } from "../../core/ports";
-import { TO_CLIENT } from "../../core/secure/client-frames";
-import type { Options } from "../options/options";
-import { PORT, type World, type WorldOptions } from "../world/world";
+import { type Cipher, SEAL_TAG_BYTES } from "../../core/ports.ts";
+import { TO_CLIENT } from "../../core/secure/client-frames.ts";
+import type { Options } from "../options/options.ts";
+import { PORT, type World, type WorldOptions } from "../world/world.ts";
 
 /** The options of a run, and what seals the frames if the cluster has a key. */
 export type SealedOptions = Options & Pick<WorldOptions, "cipher">;

@@ -1,8 +1,8 @@
 /** Clocks that change their rate or jump, and election timers that fire too early. */
 
-import type { Options } from "../options/options";
-import type { SimulatedNode } from "../world/node";
-import type { World } from "../world/world";
+import type { Options } from "../options/options.ts";
+import type { SimulatedNode } from "../world/node.ts";
+import type { World } from "../world/world.ts";
 
 /** Faults of clocks. */
 type ClockFault = "clock rate" | "clock jump" | "impatience";

@@ -1,7 +1,7 @@
 /** All nodes drain at once, as by a script that drains one board after another and never ends it. */
-import { drain } from "../../core/raft/hand-over";
-import type { SimulatedNode } from "../world/node";
-import type { World } from "../world/world";
+import { drain } from "../../core/raft/hand-over.ts";
+import type { SimulatedNode } from "../world/node.ts";
+import type { World } from "../world/world.ts";
 
 /** Per mille of the occasions that are used. */
 const STRIKES_PERMILLE = 100;

@@ -1,13 +1,13 @@
 /** Damage to a node's flash from outside, except for power cuts in the middle of an operation. */
-import { type Layout, planLayout } from "../../core/journal/medium/layout";
-import type { Limits } from "../../core/limits";
-import { drain } from "../../core/raft/hand-over";
-import type { SilentFault } from "../flash/simulated-flash";
-import type { Options } from "../options/options";
-import type { SimulatedNode } from "../world/node";
-import { mayForget } from "../world/returns";
-import type { World } from "../world/world";
-import { drawTableByte } from "./table-strikes";
+import { type Layout, planLayout } from "../../core/journal/medium/layout.ts";
+import type { Limits } from "../../core/limits.ts";
+import { drain } from "../../core/raft/hand-over.ts";
+import type { SilentFault } from "../flash/simulated-flash.ts";
+import type { Options } from "../options/options.ts";
+import type { SimulatedNode } from "../world/node.ts";
+import { mayForget } from "../world/returns.ts";
+import type { World } from "../world/world.ts";
+import { drawTableByte } from "./table-strikes.ts";
 
 const HARD_STATE_SECTORS = 2;
 const BLANK = 0xff;

@@ -2,7 +2,7 @@
  * Forged datagrams: well formed, with a valid tag, and with a number that no member has reached. A node must drop every
  * one of them, whatever it is doing (core/raft/rules/credibility.ts).
  */
-import { DATAGRAM_BYTES, limitsFingerprint } from "../../core/limits";
+import { DATAGRAM_BYTES, limitsFingerprint } from "../../core/limits.ts";
 import {
 	APPEND_ACCEPTED,
 	APPEND_REQUEST,
@@ -18,13 +18,13 @@ import {
 	TRANSFER_VOTE_REQUEST,
 	VOTE_REQUEST,
 	VOTE_RESPONSE,
-} from "../../core/raft/data/messages";
-import { Codec } from "../../core/wire/codec";
-import { Frame } from "../../core/wire/frame";
-import type { FaultName } from "../options/names";
-import type { SimulatedNode } from "../world/node";
-import type { World } from "../world/world";
-import { BASE_ADDRESS, CLUSTER_HIGH, CLUSTER_LOW, PORT } from "../world/world";
+} from "../../core/raft/data/messages.ts";
+import { Codec } from "../../core/wire/codec.ts";
+import { Frame } from "../../core/wire/frame.ts";
+import type { FaultName } from "../options/names.ts";
+import type { SimulatedNode } from "../world/node.ts";
+import type { World } from "../world/world.ts";
+import { BASE_ADDRESS, CLUSTER_HIGH, CLUSTER_LOW, PORT } from "../world/world.ts";
 
 const TERMS: readonly number[] = Object.freeze([0x1000000, 0x7fffffff, 0x80000000, 0xfffffffe, 0xffffffff]);
 const INDEXES: readonly number[] = Object.freeze([0x10000000000, 0x800000000000, 0xfffffffffffe, 0xffffffffffff]);

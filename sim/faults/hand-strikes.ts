@@ -1,11 +1,11 @@
 /** Causes the faults of the palette in a simulated world. */
-import { RECORD_HEADER_BYTES } from "../../core/journal/medium/layout";
-import { FORGETTING_FAULTS } from "../options/names";
-import type { Options } from "../options/options";
-import { LOSS_PERCENT, PALETTE, PAUSE_MS, type PaletteFault, victimOf } from "../options/palette";
-import type { SimulatedNode } from "../world/node";
-import type { World } from "../world/world";
-import { RotStrikes } from "./rot-strikes";
+import { RECORD_HEADER_BYTES } from "../../core/journal/medium/layout.ts";
+import { FORGETTING_FAULTS } from "../options/names.ts";
+import type { Options } from "../options/options.ts";
+import { LOSS_PERCENT, PALETTE, PAUSE_MS, type PaletteFault, victimOf } from "../options/palette.ts";
+import type { SimulatedNode } from "../world/node.ts";
+import type { World } from "../world/world.ts";
+import { RotStrikes } from "./rot-strikes.ts";
 
 /** A skewed clock runs twice as fast. */
 const SKEW_PERMILLE = 2000;

@@ -2,8 +2,8 @@
  * Faults that cannot strike a node in a certain state, each with its reason: only these cells of the table may be
  * empty.
  */
-import type { FaultName } from "../options/names";
-import { STATES, type StateName } from "./states";
+import type { FaultName } from "../options/names.ts";
+import { STATES, type StateName } from "./states.ts";
 
 export interface Impossible {
 	readonly faults: readonly FaultName[];

@@ -1,8 +1,8 @@
 /** Faults of the network's links, as they strike a node; each ends by itself after a while. */
-import { DATAGRAM_BYTES, type Limits } from "../../core/limits";
-import type { SimulatedNode } from "../world/node";
-import { pathBytesMin } from "../world/path-bytes";
-import type { World } from "../world/world";
+import { DATAGRAM_BYTES, type Limits } from "../../core/limits.ts";
+import type { SimulatedNode } from "../world/node.ts";
+import { pathBytesMin } from "../world/path-bytes.ts";
+import type { World } from "../world/world.ts";
 
 /** The size of the shortest frame. */
 const PATH_BYTES_LEAST = 20;

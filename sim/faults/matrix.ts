@@ -1,6 +1,6 @@
 /** Counts each fault by the state of the node that it struck. */
-import { FAULTS, type FaultName, SPECIAL_FAULTS } from "../options/names";
-import { STATES, type StateName } from "./states";
+import { FAULTS, type FaultName, SPECIAL_FAULTS } from "../options/names.ts";
+import { STATES, type StateName } from "./states.ts";
 
 /** All faults, in the order of the rows. */
 export const ROWS: readonly FaultName[] = Object.freeze([...FAULTS, ...SPECIAL_FAULTS]);

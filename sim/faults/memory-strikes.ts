@@ -2,11 +2,11 @@
  * Flips a bit in a node's memory: the highest bit of a value. No written value has this bit set, so it can be
  * recognized wherever it appears: in the node, in other nodes that copied its state, and in answers to clients.
  */
-import type { Store } from "../../core/store/store";
-import type { Answer, Pair } from "../history/history";
-import type { FaultName } from "../options/names";
-import type { SimulatedNode } from "../world/node";
-import type { World } from "../world/world";
+import type { Store } from "../../core/store/store.ts";
+import type { Answer, Pair } from "../history/history.ts";
+import type { FaultName } from "../options/names.ts";
+import type { SimulatedNode } from "../world/node.ts";
+import type { World } from "../world/world.ts";
 
 const BIT = 0x80;
 /** The bit in the first of a byte's two digits. */

@@ -1,27 +1,27 @@
 /** Causes the faults, at random moments and in ambush, and counts them by the state of the struck node. */
 
-import { cutsErase, cutsProgram, isTear, TORN_FAULTS, type TornFault } from "../flash/simulated-flash";
-import type { MessageFault } from "../options/links";
-import { type FaultName, IMPAIRING_FAULTS, isMessageFault } from "../options/names";
-import type { Options } from "../options/options";
-import type { SimulatedNode } from "../world/node";
-import { forget, mayForget } from "../world/returns";
-import type { World } from "../world/world";
-import { AddressStrikes } from "./address-strikes";
-import { Ambushes } from "./ambush";
-import { ClockStrikes } from "./clock-strikes";
-import { DrainStrikes } from "./drain-strikes";
-import { FlashStrikes } from "./flash-strikes";
-import { Forger } from "./forger";
-import { planStrikes } from "./hand-strikes";
-import { LinkStrikes } from "./link-strikes";
-import { Matrix } from "./matrix";
-import { MemoryStrikes } from "./memory-strikes";
-import { OddBoards } from "./odd-boards";
-import { OldImages } from "./old-images";
-import { RotStrikes } from "./rot-strikes";
-import { isInstalling, visitStates } from "./states";
-import { WeakSupply } from "./weak-supply";
+import { cutsErase, cutsProgram, isTear, TORN_FAULTS, type TornFault } from "../flash/simulated-flash.ts";
+import type { MessageFault } from "../options/links.ts";
+import { type FaultName, IMPAIRING_FAULTS, isMessageFault } from "../options/names.ts";
+import type { Options } from "../options/options.ts";
+import type { SimulatedNode } from "../world/node.ts";
+import { forget, mayForget } from "../world/returns.ts";
+import type { World } from "../world/world.ts";
+import { AddressStrikes } from "./address-strikes.ts";
+import { Ambushes } from "./ambush.ts";
+import { ClockStrikes } from "./clock-strikes.ts";
+import { DrainStrikes } from "./drain-strikes.ts";
+import { FlashStrikes } from "./flash-strikes.ts";
+import { Forger } from "./forger.ts";
+import { planStrikes } from "./hand-strikes.ts";
+import { LinkStrikes } from "./link-strikes.ts";
+import { Matrix } from "./matrix.ts";
+import { MemoryStrikes } from "./memory-strikes.ts";
+import { OddBoards } from "./odd-boards.ts";
+import { OldImages } from "./old-images.ts";
+import { RotStrikes } from "./rot-strikes.ts";
+import { isInstalling, visitStates } from "./states.ts";
+import { WeakSupply } from "./weak-supply.ts";
 
 /**
  * Per mille of the program operations that lose power while a snapshot is installed or completed: many steps are half

@@ -6,15 +6,15 @@
  * same incarnation. Any board may also restart with a build of other limits: it does not run until it has the right
  * build again.
  */
-import { Configuration, PRIORITY_MAX, ROLE_NONE } from "../../core/configuration";
-import type { Limits } from "../../core/limits";
-import { LEADER } from "../../core/raft/data/role";
-import { OTHER_LIMITS, OTHER_MEMBERS } from "../../core/reasons";
-import type { Oddity } from "../options/names";
-import type { Options } from "../options/options";
-import type { Random } from "../random";
-import type { SimulatedNode } from "../world/node";
-import { BASE_ADDRESS, PORT, type World } from "../world/world";
+import { Configuration, PRIORITY_MAX, ROLE_NONE } from "../../core/configuration.ts";
+import type { Limits } from "../../core/limits.ts";
+import { LEADER } from "../../core/raft/data/role.ts";
+import { OTHER_LIMITS, OTHER_MEMBERS } from "../../core/reasons.ts";
+import type { Oddity } from "../options/names.ts";
+import type { Options } from "../options/options.ts";
+import type { Random } from "../random.ts";
+import type { SimulatedNode } from "../world/node.ts";
+import { BASE_ADDRESS, PORT, type World } from "../world/world.ts";
 
 const REASONS: { readonly [oddity in Oddity]: number } = Object.freeze({
 	"other limits": OTHER_LIMITS,

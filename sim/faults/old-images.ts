@@ -6,10 +6,10 @@
  * run and know a later boot. If one of them loses its power before the node has noticed, the node loses its hard state
  * too, and has forgotten its promises for sure.
  */
-import { OLD_IMAGE } from "../../core/journal/status";
-import type { SimulatedNode } from "../world/node";
-import type { World } from "../world/world";
-import type { FlashStrikes } from "./flash-strikes";
+import { OLD_IMAGE } from "../../core/journal/status.ts";
+import type { SimulatedNode } from "../world/node.ts";
+import type { World } from "../world/world.ts";
+import type { FlashStrikes } from "./flash-strikes.ts";
 
 /** A boot's name is its epoch times this, and a random number. */
 const BOOT_RANDOM = 0x10000;

@@ -4,10 +4,10 @@
  * after a commit. Then every majority has one, so that the run must end well.
  */
 
-import { crc32c } from "../../core/bytes";
-import { isVoting } from "../../core/configuration";
-import { identify } from "../../core/journal/identify";
-import type { Journal } from "../../core/journal/journal";
+import { crc32c } from "../../core/bytes.ts";
+import { isVoting } from "../../core/configuration.ts";
+import { identify } from "../../core/journal/identify.ts";
+import type { Journal } from "../../core/journal/journal.ts";
 import {
 	PROGRAM_UNIT,
 	RECORD_HEADER_BYTES,
@@ -15,8 +15,8 @@ import {
 	SNAPSHOT_HEADER_BYTES,
 	SUPERBLOCK_SECTORS,
 	TRAILER_BYTES,
-} from "../../core/journal/medium/layout";
-import { Medium } from "../../core/journal/medium/medium";
+} from "../../core/journal/medium/layout.ts";
+import { Medium } from "../../core/journal/medium/medium.ts";
 import {
 	isTrailer,
 	offsetSeed,
@@ -25,15 +25,15 @@ import {
 	RECORD_RESTART,
 	RecordHeader,
 	recordBytes,
-} from "../../core/journal/medium/record";
-import { SparedFlash } from "../../core/journal/medium/spared-flash";
-import { SUPERBLOCK_BYTES } from "../../core/journal/superblock";
-import type { Flash } from "../../core/ports";
-import type { Member } from "../../core/replica/member";
-import type { MemoryFlash } from "../flash/memory-flash";
-import type { SimulatedNode } from "../world/node";
-import type { World } from "../world/world";
-import { drawTableByte } from "./table-strikes";
+} from "../../core/journal/medium/record.ts";
+import { SparedFlash } from "../../core/journal/medium/spared-flash.ts";
+import { SUPERBLOCK_BYTES } from "../../core/journal/superblock.ts";
+import type { Flash } from "../../core/ports.ts";
+import type { Member } from "../../core/replica/member.ts";
+import type { MemoryFlash } from "../flash/memory-flash.ts";
+import type { SimulatedNode } from "../world/node.ts";
+import type { World } from "../world/world.ts";
+import { drawTableByte } from "./table-strikes.ts";
 
 /** Largest number of cells that rot at once, in one byte. */
 const ROTTEN_BITS_MAX = 4;

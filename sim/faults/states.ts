@@ -1,13 +1,13 @@
 /** What a node is doing, for the table of faults by states. */
 
-import { ENTRY_HEADER_BYTES } from "../../core/entry";
-import { SNAPSHOT } from "../../core/raft/data/progress";
-import { STORAGE_RESERVE_BYTES } from "../../core/raft/data/proposals";
+import { ENTRY_HEADER_BYTES } from "../../core/entry.ts";
+import { SNAPSHOT } from "../../core/raft/data/progress.ts";
+import { STORAGE_RESERVE_BYTES } from "../../core/raft/data/proposals.ts";
 
-import { CANDIDATE, FOLLOWER, LEADER, PRE_CANDIDATE } from "../../core/raft/data/role";
-import type { Raft } from "../../core/raft/raft";
-import { isReceivingSnapshot } from "../../core/raft/rules/snapshot";
-import type { SimulatedNode } from "../world/node";
+import { CANDIDATE, FOLLOWER, LEADER, PRE_CANDIDATE } from "../../core/raft/data/role.ts";
+import type { Raft } from "../../core/raft/raft.ts";
+import { isReceivingSnapshot } from "../../core/raft/rules/snapshot.ts";
+import type { SimulatedNode } from "../world/node.ts";
 
 /** A node may be in several at once. */
 export const STATES = Object.freeze([

@@ -1,8 +1,8 @@
 /** Rot in the tables of a node that keeps its keys on flash. */
-import { RUNS_MAX, SNAPSHOTS } from "../../core/lsm/runs";
-import { treeEngineOf } from "../../core/store/lsm/engine";
-import type { Random } from "../random";
-import type { SimulatedNode } from "../world/node";
+import { RUNS_MAX, SNAPSHOTS } from "../../core/lsm/runs.ts";
+import { treeEngineOf } from "../../core/store/lsm/engine.ts";
+import type { Random } from "../random.ts";
+import type { SimulatedNode } from "../world/node.ts";
 
 /** Every block has so many bytes: length, a record with a key of one byte, and checksum. */
 const BLOCK_BYTES_MIN = 14;

@@ -3,9 +3,9 @@
  * again. The entries that such a leader has written are never committed, and must not use up the log
  * (docs/internals/design.md#short-boots).
  */
-import { LEADER } from "../../core/raft/data/role";
-import type { SimulatedNode } from "../world/node";
-import type { World } from "../world/world";
+import { LEADER } from "../../core/raft/data/role.ts";
+import type { SimulatedNode } from "../world/node.ts";
+import type { World } from "../world/world.ts";
 
 /** Per mille of the occasions that are used: nothing else happens meanwhile. */
 const STRIKES_PERMILLE = 60;

@@ -3,15 +3,15 @@
  * would miss a loop that pays nothing. So this also counts what can be seen from outside: operations of the flash, and
  * entries that are applied. The higher of both counts.
  */
-import { STARTING } from "../../core/journal/status";
-import { PROFILE_M } from "../../core/limits";
-import type { Member } from "../../core/replica/member";
-import type { Replica } from "../../core/replica/replica";
-import { treeEngineOf } from "../../core/store/lsm/engine";
-import { Store } from "../../core/store/store";
-import { WORK_ENTRY, WORK_LOOK, WORK_PER_TURN } from "../../core/work";
-import { Random } from "../random";
-import type { SimulatedFlash } from "./simulated-flash";
+import { STARTING } from "../../core/journal/status.ts";
+import { PROFILE_M } from "../../core/limits.ts";
+import type { Member } from "../../core/replica/member.ts";
+import type { Replica } from "../../core/replica/replica.ts";
+import { treeEngineOf } from "../../core/store/lsm/engine.ts";
+import { Store } from "../../core/store/store.ts";
+import { WORK_ENTRY, WORK_LOOK, WORK_PER_TURN } from "../../core/work.ts";
+import { Random } from "../random.ts";
+import type { SimulatedFlash } from "./simulated-flash.ts";
 
 /** What the last step of a turn may add to its budget. With the usual budget, a turn has 10 million instructions then. */
 const STEP_WORK_MAX = 10_000 - WORK_PER_TURN;

@@ -7,8 +7,8 @@
  * another later. An erase settles them, and so does a program that makes them 0. A sector whose erase was cut off
  * refuses programs, although it may read as blank.
  */
-import { copy, fill, isFilled } from "../../core/bytes";
-import type { Flash } from "../../core/ports";
+import { copy, fill, isFilled } from "../../core/bytes.ts";
+import type { Flash } from "../../core/ports.ts";
 
 const UNIT = 16;
 const BLANK = 0xff;

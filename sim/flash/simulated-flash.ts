@@ -2,9 +2,9 @@
  * The flash of a simulated board: NOR flash in memory whose operations take time. Its power can fail in the middle
  * of an operation, with the same results as on real chips.
  */
-import { isFilled } from "../../core/bytes";
-import type { Random } from "../random";
-import { MemoryFlash, NEVER } from "./memory-flash";
+import { isFilled } from "../../core/bytes.ts";
+import type { Random } from "../random.ts";
+import { MemoryFlash, NEVER } from "./memory-flash.ts";
 
 const BLANK = 0xff;
 

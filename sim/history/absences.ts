@@ -2,10 +2,10 @@
  * What a missing key tells: something has deleted it by then. A key was also missing right before it was created. If
  * it is there now, and no write up to that revision can have deleted it, the search went wrong before.
  */
-import { isInRange } from "./effects";
-import type { Answered, Operation } from "./history";
-import type { Timeline } from "./timeline";
-import type { Versions } from "./versions";
+import { isInRange } from "./effects.ts";
+import type { Answered, Operation } from "./history.ts";
+import type { Timeline } from "./timeline.ts";
+import type { Versions } from "./versions.ts";
 
 export class Absences {
 	/** By key, then by slot: 1 if the key is missed from there on, before any write can have deleted it. */

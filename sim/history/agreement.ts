@@ -1,10 +1,10 @@
 /** Small random histories, judged by the checker and by the brute-force twin, which must agree. */
 
-import { Random } from "../random";
-import { isLinearizable } from "./brute-force";
-import type { Operation } from "./history";
-import { judge, type Verdict } from "./linearizability";
-import { corrupt, randomHistory } from "./random-history";
+import { Random } from "../random.ts";
+import { isLinearizable } from "./brute-force.ts";
+import type { Operation } from "./history.ts";
+import { judge, type Verdict } from "./linearizability.ts";
+import { corrupt, randomHistory } from "./random-history.ts";
 
 /** Limit of operations, because a brute-force search over more takes long. */
 const OPERATIONS_MAX = 10;

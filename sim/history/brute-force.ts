@@ -4,9 +4,9 @@
  * operations that happened. This works for histories of about ten operations; a test compares the verdicts with
  * those of `linearizability.ts`.
  */
-import { reasonName } from "../../core/reasons";
-import type { Answer, Operation, Pair } from "./history";
-import { ModelStore, type Told } from "./model-store";
+import { reasonName } from "../../core/reasons.ts";
+import type { Answer, Operation, Pair } from "./history.ts";
+import { ModelStore, type Told } from "./model-store.ts";
 
 /**
  * @param initialRevision revision of the empty store at the beginning

@@ -1,6 +1,6 @@
 /** What a write does to the keys, if it takes effect in a given state. */
-import type { Answered, Operation } from "./history";
-import type { KeyState } from "./key-state";
+import type { Answered, Operation } from "./history.ts";
+import type { KeyState } from "./key-state.ts";
 
 export interface Effect {
 	readonly key: string;

@@ -2,9 +2,9 @@
  * The requests and answers of a run's clients: the history that must be linearizable (Herlihy and Wing 1990). It is
  * written and read as JSON lines; docs/internals/history-format.md explains each field.
  */
-import type { Call } from "../../core/client/call";
-import { CONFLICT, DONE, isRefusal, KEY_NOT_FOUND, reasonName } from "../../core/reasons";
-import { PAGE_END, PAGE_PAIR, PageReader } from "../../core/wire/page";
+import type { Call } from "../../core/client/call.ts";
+import { CONFLICT, DONE, isRefusal, KEY_NOT_FOUND, reasonName } from "../../core/reasons.ts";
+import { PAGE_END, PAGE_PAIR, PageReader } from "../../core/wire/page.ts";
 
 /**
  * A transaction puts the value to the key `to`, and also to `key` if that is at the expected revision. A deleteRange

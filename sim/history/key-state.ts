@@ -1,5 +1,5 @@
 /** One key of the store between two writes, and the answer that an operation in this state must get. */
-import type { Answer, Operation, Pair } from "./history";
+import type { Answer, Operation, Pair } from "./history.ts";
 
 export class KeyState {
 	/** The write that led to this state; null before the first write. */

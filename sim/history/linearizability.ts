@@ -9,11 +9,11 @@
  * - `search.ts`: for every key and revision the answers are right. Writes with an unknown outcome are placed where they
  * must have happened.
  */
-import { Random } from "../random";
-import type { Operation } from "./history";
-import { Search } from "./search";
-import { Statements } from "./statements";
-import { Timeline, type Violation } from "./timeline";
+import { Random } from "../random.ts";
+import type { Operation } from "./history.ts";
+import { Search } from "./search.ts";
+import { Statements } from "./statements.ts";
+import { Timeline, type Violation } from "./timeline.ts";
 
 /** The steps of one search: a fraction of a second. */
 const STEPS_MAX = 200_000;

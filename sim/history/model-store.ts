@@ -2,9 +2,9 @@
  * The simplest possible store: a table of keys and a counter. It is slow, is copied as a whole, and shares no code with
  * `core/store`; a test checks that both give the same answers.
  */
-import { CONFLICT, DONE, FUTURE_REVISION, KEY_NOT_FOUND } from "../../core/reasons";
-import { isInRange } from "./effects";
-import { type Answer, NOTHING, type Operation, type Pair } from "./history";
+import { CONFLICT, DONE, FUTURE_REVISION, KEY_NOT_FOUND } from "../../core/reasons.ts";
+import { isInRange } from "./effects.ts";
+import { type Answer, NOTHING, type Operation, type Pair } from "./history.ts";
 
 /** The store's answer to an operation. */
 export interface Told {

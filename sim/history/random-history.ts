@@ -2,10 +2,10 @@
  * Random histories to test a checker: concurrent clients use a store that carries out one operation after the other, at
  * a random moment between call and return. Such a history is linearizable. After it is corrupted it usually is not.
  */
-import { BUSY, OUTCOME_UNKNOWN } from "../../core/reasons";
-import type { Random } from "../random";
-import { type Answer, History, NOTHING, type Operation, type Question } from "./history";
-import { ModelStore, type Told } from "./model-store";
+import { BUSY, OUTCOME_UNKNOWN } from "../../core/reasons.ts";
+import type { Random } from "../random.ts";
+import { type Answer, History, NOTHING, type Operation, type Question } from "./history.ts";
+import { ModelStore, type Told } from "./model-store.ts";
 
 export interface HistoryShape {
 	readonly operations: number;

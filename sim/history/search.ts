@@ -7,13 +7,13 @@
  * The keys are independent: most writes touch one key, so the next answer on that key exposes a wrong guess.
  * What answers say about a key (`statements.ts`) rules out many guesses beforehand.
  */
-import { Absences } from "./absences";
-import { type Effect, effectsOf, isInRange, mayPut } from "./effects";
-import type { Answered, Operation } from "./history";
-import { isCounted, isTold, type KeyState, NEVER_WRITTEN } from "./key-state";
-import { nameOf, type Statements } from "./statements";
-import { type Timeline, type Violation, violation } from "./timeline";
-import { explain, explainRange } from "./words";
+import { Absences } from "./absences.ts";
+import { type Effect, effectsOf, isInRange, mayPut } from "./effects.ts";
+import type { Answered, Operation } from "./history.ts";
+import { isCounted, isTold, type KeyState, NEVER_WRITTEN } from "./key-state.ts";
+import { nameOf, type Statements } from "./statements.ts";
+import { type Timeline, type Violation, violation } from "./timeline.ts";
+import { explain, explainRange } from "./words.ts";
 
 const NONE = -1;
 

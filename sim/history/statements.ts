@@ -3,9 +3,9 @@
  * that took revision 9, or at least its key. This finds most writes that took effect with an unknown outcome, so the
  * search need not look for them.
  */
-import type { Answer, Answered, Operation, Pair } from "./history";
-import { isAnswered, isWrite, seenAt, type Timeline, type Violation, violation } from "./timeline";
-import { Versions } from "./versions";
+import type { Answer, Answered, Operation, Pair } from "./history.ts";
+import { isAnswered, isWrite, seenAt, type Timeline, type Violation, violation } from "./timeline.ts";
+import { Versions } from "./versions.ts";
 
 /** Facts about a key that one revision has written, although the answer to the write was lost. */
 export class Trace {

@@ -4,8 +4,8 @@
  * revision, whose order does not matter. Only for writes with an unknown outcome is it open whether and where they took
  * effect.
  */
-import type { Answered, Operation } from "./history";
-import { describe } from "./words";
+import type { Answered, Operation } from "./history.ts";
+import { describe } from "./words.ts";
 
 /** Why a history is not linearizable. */
 export interface Violation {

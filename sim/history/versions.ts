@@ -2,9 +2,9 @@
  * What versions tell: if a key was created at revision 3 and has version 4 at revision 9, it was written three times in
  * between and never deleted. So the search need not guess further writes of a key that already has all of its writes.
  */
-import { type Effect, hasWritten } from "./effects";
-import type { KeyState } from "./key-state";
-import type { Timeline } from "./timeline";
+import { type Effect, hasWritten } from "./effects.ts";
+import type { KeyState } from "./key-state.ts";
+import type { Timeline } from "./timeline.ts";
 
 /** A key as an answer described it; the numbers are slots in the timeline. */
 interface Sight {

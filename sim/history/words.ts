@@ -1,6 +1,6 @@
 /** Describes operations of a history as text. */
-import type { Answered, Operation } from "./history";
-import type { KeyState } from "./key-state";
+import type { Answered, Operation } from "./history.ts";
+import type { KeyState } from "./key-state.ts";
 
 /** @returns for example `put #7 of client 2 (key 6b31, value 0007; called 12, returned 19: DONE at revision 5)` */
 export function describe(operation: Operation): string {

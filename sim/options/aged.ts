@@ -1,17 +1,17 @@
 /** Makes a flash that was just formatted look as if its cluster had worked for years. */
 
-import type { Configuration } from "../../core/configuration";
-import { openJournal } from "../../core/journal/boot/open";
-import type { Journal } from "../../core/journal/journal";
-import { statusName } from "../../core/journal/status";
-import type { Limits } from "../../core/limits";
-import type { Flash } from "../../core/ports";
-import { firstFingerprint } from "../../core/replica/format";
-import { CONFIGURATION_BYTES_MAX, HEADER_BYTES_MAX } from "../../core/replica/snapshot/head";
-import { SnapshotWriter } from "../../core/replica/snapshot/writer";
-import { Store } from "../../core/store/store";
-import { ConfigurationCodec } from "../../core/wire/configuration";
-import type { Start } from "./options";
+import type { Configuration } from "../../core/configuration.ts";
+import { openJournal } from "../../core/journal/boot/open.ts";
+import type { Journal } from "../../core/journal/journal.ts";
+import { statusName } from "../../core/journal/status.ts";
+import type { Limits } from "../../core/limits.ts";
+import type { Flash } from "../../core/ports.ts";
+import { firstFingerprint } from "../../core/replica/format.ts";
+import { CONFIGURATION_BYTES_MAX, HEADER_BYTES_MAX } from "../../core/replica/snapshot/head.ts";
+import { SnapshotWriter } from "../../core/replica/snapshot/writer.ts";
+import { Store } from "../../core/store/store.ts";
+import { ConfigurationCodec } from "../../core/wire/configuration.ts";
+import type { Start } from "./options.ts";
 
 /** More turns than it can take to erase the sectors that must be erased first. */
 const TURNS_MAX = 100;

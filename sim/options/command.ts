@@ -1,7 +1,7 @@
 /** The command that repeats a run. */
 
-import type { Overrides } from "./options";
-import { strikeText } from "./palette";
+import type { Overrides } from "./options.ts";
+import { strikeText } from "./palette.ts";
 
 /** As the only fault: no fault happens. */
 export const NO_FAULT = "none";

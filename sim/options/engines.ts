@@ -1,11 +1,11 @@
 /** Which members of a run keep their keys on flash, in an LSM tree. The others have an arena, in the same cluster. */
-import { SNAPSHOT_HEADER_BYTES, snapshotBytesMax } from "../../core/journal/medium/layout";
-import type { Limits } from "../../core/limits";
-import { RECORD_HEAD_BYTES_MAX } from "../../core/lsm/cursor";
-import { tableRoomBytes } from "../../core/lsm/tables";
-import { treeSectorsMin } from "../../core/lsm/tree";
-import { pairBytes } from "../../core/store/capacity";
-import { Random } from "../random";
+import { SNAPSHOT_HEADER_BYTES, snapshotBytesMax } from "../../core/journal/medium/layout.ts";
+import type { Limits } from "../../core/limits.ts";
+import { RECORD_HEAD_BYTES_MAX } from "../../core/lsm/cursor.ts";
+import { tableRoomBytes } from "../../core/lsm/tables.ts";
+import { treeSectorsMin } from "../../core/lsm/tree.ts";
+import { pairBytes } from "../../core/store/capacity.ts";
+import { Random } from "../random.ts";
 
 /** The limits in which a node with a tree differs from its cluster. */
 export type TreeLimits = Required<Pick<Limits, "treeSectors" | "memtableBytes">>;

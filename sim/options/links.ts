@@ -3,8 +3,8 @@
  * long after, damaged, or cut off in one or both directions. Requests and responses are treated alike.
  */
 
-import type { Random } from "../random";
-import type { MESSAGE_FAULTS } from "./names";
+import type { Random } from "../random.ts";
+import type { MESSAGE_FAULTS } from "./names.ts";
 
 /** The faults of every link; chances are in per mille. */
 export interface NetworkFaults {

@@ -1,5 +1,5 @@
 /** The names of the simulated faults, as people use them on the command line and in tables. */
-import { TORN_FAULTS } from "../flash/simulated-flash";
+import { TORN_FAULTS } from "../flash/simulated-flash.ts";
 
 /** Faults of the network that strike single datagrams when they are sent. */
 export const MESSAGE_FAULTS = Object.freeze([

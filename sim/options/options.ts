@@ -4,22 +4,22 @@
  * others would show.
  */
 
-import { SNAPSHOT_HEADER_BYTES, sectorRoomBytes, snapshotBytesMax } from "../../core/journal/medium/layout";
-import { WINDOWS_MIN } from "../../core/journal/slot-moves";
-import { HIGHEST_LEVEL, OPENINGS_LEVEL, OPERATIONS_LEVEL } from "../../core/level";
-import { type Limits, PROFILE_S } from "../../core/limits";
-import { FIRST_LEVEL, MOVING_SLOTS_LEVEL } from "../../core/raft/data/levels";
-import { STORAGE_RESERVE_BYTES } from "../../core/raft/data/proposals";
+import { SNAPSHOT_HEADER_BYTES, sectorRoomBytes, snapshotBytesMax } from "../../core/journal/medium/layout.ts";
+import { WINDOWS_MIN } from "../../core/journal/slot-moves.ts";
+import { HIGHEST_LEVEL, OPENINGS_LEVEL, OPERATIONS_LEVEL } from "../../core/level.ts";
+import { type Limits, PROFILE_S } from "../../core/limits.ts";
+import { FIRST_LEVEL, MOVING_SLOTS_LEVEL } from "../../core/raft/data/levels.ts";
+import { STORAGE_RESERVE_BYTES } from "../../core/raft/data/proposals.ts";
 
-import { pairBytes } from "../../core/store/capacity";
-import { configurationBytesMax } from "../../core/wire/configuration";
-import { drawPace, type Pace } from "../flash/charges";
-import { Random } from "../random";
-import { COMMAND_KEYS, drawTree, type TreeLimits } from "./engines";
-import { CALM, type NetworkFaults } from "./links";
-import { FAULTS, type FaultChoice, type FaultName, FORGETTING_FAULTS, SPECIAL_FAULTS } from "./names";
-import type { Strike } from "./palette";
-import { drawServices, mayJump, type ServiceOptions } from "./service-options";
+import { pairBytes } from "../../core/store/capacity.ts";
+import { configurationBytesMax } from "../../core/wire/configuration.ts";
+import { drawPace, type Pace } from "../flash/charges.ts";
+import { Random } from "../random.ts";
+import { COMMAND_KEYS, drawTree, type TreeLimits } from "./engines.ts";
+import { CALM, type NetworkFaults } from "./links.ts";
+import { FAULTS, type FaultChoice, type FaultName, FORGETTING_FAULTS, SPECIAL_FAULTS } from "./names.ts";
+import type { Strike } from "./palette.ts";
+import { drawServices, mayJump, type ServiceOptions } from "./service-options.ts";
 
 /** The state of the cluster at the beginning of a run, as if it had worked for years. */
 export interface Start {

@@ -1,7 +1,7 @@
 /** Which of the rarer services a run has, drawn from its seed: reads at any node, leases, quiescence, an operator. */
-import { Configuration, PRIORITY_MAX } from "../../core/configuration";
-import { Random } from "../random";
-import type { FaultChoice, FaultName } from "./names";
+import { Configuration, PRIORITY_MAX } from "../../core/configuration.ts";
+import { Random } from "../random.ts";
+import type { FaultChoice, FaultName } from "./names.ts";
 
 export interface ServiceOptions {
 	/** Of 1000 reads, this many ask one particular node, whether it leads or not. */

@@ -1,10 +1,10 @@
 /** What happens to the members in the rights trial. */
-import { Formatter } from "../../core/journal/boot/format";
-import { planLayout } from "../../core/journal/medium/layout";
-import { leaveCluster, RECOVERY_STEP, readSurvivor, writingFirstState } from "../../core/replica/recover";
-import { atOnce } from "../../core/slices";
-import { SECRET } from "../world/sealing";
-import { CLUSTER_HIGH, CLUSTER_LOW, type SimulatedNode, type World } from "../world/world";
+import { Formatter } from "../../core/journal/boot/format.ts";
+import { planLayout } from "../../core/journal/medium/layout.ts";
+import { leaveCluster, RECOVERY_STEP, readSurvivor, writingFirstState } from "../../core/replica/recover.ts";
+import { atOnce } from "../../core/slices.ts";
+import { SECRET } from "../world/sealing.ts";
+import { CLUSTER_HIGH, CLUSTER_LOW, type SimulatedNode, type World } from "../world/world.ts";
 
 export function stopAll(world: World): void {
 	for (const node of world.nodes) if (node.replica !== null) world.crash(node);

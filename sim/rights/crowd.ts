@@ -1,11 +1,11 @@
 /** Clients that write and vanish, one after the other at each of a few endpoints (docs/internals/simulator.md). */
-import { type Limits, PROFILE_M } from "../../core/limits";
-import { DONE, isRefusal, OUTCOME_UNKNOWN, reasonName } from "../../core/reasons";
-import { CALM, type NetworkFaults } from "../options/links";
-import { World } from "../world/world";
-import { startAll } from "./accidents";
-import { Guest, OWNER } from "./guest";
-import { put } from "./verbs";
+import { type Limits, PROFILE_M } from "../../core/limits.ts";
+import { DONE, isRefusal, OUTCOME_UNKNOWN, reasonName } from "../../core/reasons.ts";
+import { CALM, type NetworkFaults } from "../options/links.ts";
+import { World } from "../world/world.ts";
+import { startAll } from "./accidents.ts";
+import { Guest, OWNER } from "./guest.ts";
+import { put } from "./verbs.ts";
 
 export interface CrowdOptions {
 	readonly clients: number;

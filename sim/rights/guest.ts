@@ -1,17 +1,17 @@
 /** A client of the rights trial: the production client at an endpoint, with the key of a user or that of the cluster. */
-import type { Call } from "../../core/client/call";
-import { Client } from "../../core/client/client";
-import { DATAGRAM_BYTES } from "../../core/limits";
-import type { Network } from "../../core/ports";
-import { DONE } from "../../core/reasons";
-import { MAY_ADMINISTER, SALT_BYTES } from "../../core/replica/kv/users";
-import { ClientNetwork } from "../../core/secure/client-network";
-import { ClientSeal } from "../../core/secure/client-seal";
-import { clientKey, keyOfUser } from "../../core/secure/keys";
-import { USERS_BEGIN } from "../../core/user-keys";
-import { clientAddress } from "../world/client-end";
-import { SECRET } from "../world/sealing";
-import { CLUSTER_HIGH, CLUSTER_LOW, PORT, type World } from "../world/world";
+import type { Call } from "../../core/client/call.ts";
+import { Client } from "../../core/client/client.ts";
+import { DATAGRAM_BYTES } from "../../core/limits.ts";
+import type { Network } from "../../core/ports.ts";
+import { DONE } from "../../core/reasons.ts";
+import { MAY_ADMINISTER, SALT_BYTES } from "../../core/replica/kv/users.ts";
+import { ClientNetwork } from "../../core/secure/client-network.ts";
+import { ClientSeal } from "../../core/secure/client-seal.ts";
+import { clientKey, keyOfUser } from "../../core/secure/keys.ts";
+import { USERS_BEGIN } from "../../core/user-keys.ts";
+import { clientAddress } from "../world/client-end.ts";
+import { SECRET } from "../world/sealing.ts";
+import { CLUSTER_HIGH, CLUSTER_LOW, PORT, type World } from "../world/world.ts";
 
 const LIMITS = Object.freeze({ members: 7, writes: 4, reads: 4, requestBytes: 256, window: 2 });
 const CLUSTER = Object.freeze({ clusterHigh: CLUSTER_HIGH, clusterLow: CLUSTER_LOW });

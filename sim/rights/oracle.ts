@@ -2,7 +2,7 @@
  * Judges what users learn and change. It knows nothing of the guard: it looks at each frame that a client can open, and at
  * the store before and after each entry.
  */
-import type { Call } from "../../core/client/call";
+import type { Call } from "../../core/client/call.ts";
 import {
 	COMMANDS,
 	COMPARE_AND_PUT,
@@ -14,14 +14,14 @@ import {
 	REVOKE,
 	SEQUENCE,
 	SESSION,
-} from "../../core/command";
-import { ENTRY_COMMAND } from "../../core/entry";
-import { OPENING } from "../../core/opening";
-import { MAY_ADMINISTER, MAY_READ, MAY_WRITE } from "../../core/replica/kv/users";
-import { NO_LEASE } from "../../core/store/leases";
-import type { Store } from "../../core/store/store";
-import { OPERATION_WRITE } from "../../core/wire/client-messages";
-import { type Guest, type Listener, OWNER, RECORD_NAME, recordKey, recordOf, textOf, type User } from "./guest";
+} from "../../core/command.ts";
+import { ENTRY_COMMAND } from "../../core/entry.ts";
+import { OPENING } from "../../core/opening.ts";
+import { MAY_ADMINISTER, MAY_READ, MAY_WRITE } from "../../core/replica/kv/users.ts";
+import { NO_LEASE } from "../../core/store/leases.ts";
+import type { Store } from "../../core/store/store.ts";
+import { OPERATION_WRITE } from "../../core/wire/client-messages.ts";
+import { type Guest, type Listener, OWNER, RECORD_NAME, recordKey, recordOf, textOf, type User } from "./guest.ts";
 
 /** Keys of the trial. Each value names its key, and has a number that no other value has. */
 const KEY = /(?:door|lamp|safe)\/\d/g;

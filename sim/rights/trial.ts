@@ -2,24 +2,24 @@
  * One seed of a cluster with several users (docs/internals/simulator.md). Each user tries what it may and what it may not. Clients
  * vanish, their endpoints pass to other users, and the owner replaces and removes keys. The oracle judges all of it.
  */
-import type { Call } from "../../core/client/call";
-import { grant, revoke } from "../../core/client/store-calls";
-import { GRANT } from "../../core/command";
-import { HIGHEST_LEVEL, OPENINGS_LEVEL } from "../../core/level";
-import { type Limits, PROFILE_S } from "../../core/limits";
-import type { Cipher } from "../../core/ports";
-import { FIRST_LEVEL } from "../../core/raft/data/levels";
-import { CONFLICT, DONE, KEY_NOT_FOUND } from "../../core/reasons";
-import { MAY_ADMINISTER, MAY_READ, MAY_WRITE } from "../../core/replica/kv/users";
-import * as messages from "../../core/wire/client-messages";
-import { COMMAND_KEYS, drawTree } from "../options/engines";
-import { CALM } from "../options/links";
-import { Random } from "../random";
-import { type SimulatedNode, World } from "../world/world";
-import { isolate, restore, startAll, stopAll } from "./accidents";
-import { Guest, OWNER, recordKey, recordOf, type User, userWith, type Verb } from "./guest";
-import { Oracle, valueFor } from "./oracle";
-import { ALL, change, enter, put, read, remove, removeRange } from "./verbs";
+import type { Call } from "../../core/client/call.ts";
+import { grant, revoke } from "../../core/client/store-calls.ts";
+import { GRANT } from "../../core/command.ts";
+import { HIGHEST_LEVEL, OPENINGS_LEVEL } from "../../core/level.ts";
+import { type Limits, PROFILE_S } from "../../core/limits.ts";
+import type { Cipher } from "../../core/ports.ts";
+import { FIRST_LEVEL } from "../../core/raft/data/levels.ts";
+import { CONFLICT, DONE, KEY_NOT_FOUND } from "../../core/reasons.ts";
+import { MAY_ADMINISTER, MAY_READ, MAY_WRITE } from "../../core/replica/kv/users.ts";
+import * as messages from "../../core/wire/client-messages.ts";
+import { COMMAND_KEYS, drawTree } from "../options/engines.ts";
+import { CALM } from "../options/links.ts";
+import { Random } from "../random.ts";
+import { type SimulatedNode, World } from "../world/world.ts";
+import { isolate, restore, startAll, stopAll } from "./accidents.ts";
+import { Guest, OWNER, recordKey, recordOf, type User, userWith, type Verb } from "./guest.ts";
+import { Oracle, valueFor } from "./oracle.ts";
+import { ALL, change, enter, put, read, remove, removeRange } from "./verbs.ts";
 
 /** Snapshots come often, and sessions are scarce. */
 const LIMITS: Limits = Object.freeze({

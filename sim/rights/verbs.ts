@@ -1,8 +1,8 @@
 /** Calls of the production client, with texts in place of bytes. */
-import { deleteRange, transact } from "../../core/client/store-calls";
-import { TransactionBuilder } from "../../core/client/transaction-builder";
-import { OPERATION_WATCH } from "../../core/wire/client-messages";
-import { bytesOf, recordKey, recordOf, type User, type Verb } from "./guest";
+import { deleteRange, transact } from "../../core/client/store-calls.ts";
+import { TransactionBuilder } from "../../core/client/transaction-builder.ts";
+import { OPERATION_WATCH } from "../../core/wire/client-messages.ts";
+import { bytesOf, recordKey, recordOf, type User, type Verb } from "./guest.ts";
 
 /** As the first key and as the end of a range: all keys. */
 export const ALL = "\0";

@@ -2,11 +2,11 @@
  * Changes of the members while boards are dead. The living majority must go on, whatever change is requested:
  * a leader refuses a change that would need a dead board before the change is in any log.
  */
-import type { Configuration } from "../../core/configuration";
-import type { Administrator } from "../actors/administrator";
-import type { Nemesis } from "../faults/nemesis";
-import { hasVoter } from "../world/electorate";
-import type { World } from "../world/world";
+import type { Configuration } from "../../core/configuration.ts";
+import type { Administrator } from "../actors/administrator.ts";
+import type { Nemesis } from "../faults/nemesis.ts";
+import { hasVoter } from "../world/electorate.ts";
+import type { World } from "../world/world.ts";
 
 /**
  * Some voters lose power, as many as the others can spare. Then members are changed as if nobody had noticed.

@@ -1,25 +1,25 @@
 /** Everything in a run besides writes and reads at the leader: who asks for it, and the judges of the answers. */
-import { EVENT_FAULTY, EVENT_PATH, EVENT_QUIET } from "../../core/events";
-import { LEADER } from "../../core/raft/data/role";
-import { isSingleCopy } from "../../core/raft/rules/witness";
-import { Hints } from "../actors/hints";
-import { Holders } from "../actors/holders";
-import { LeaseTrial } from "../actors/lease-trial";
-import { Operator } from "../actors/operator";
-import { RingTurner } from "../actors/ring-turner";
-import { Updater } from "../actors/updater";
-import { Watches } from "../actors/watches";
-import { HandOvers } from "../checks/hand-overs";
-import { Leases } from "../checks/leases";
-import type { Ledger } from "../checks/ledger";
-import { LocalReads } from "../checks/local-reads";
-import type { Operation } from "../history/history";
-import { judge, type Verdict } from "../history/linearizability";
-import type { Options } from "../options/options";
-import type { SimulatedNode } from "../world/node";
-import { NO_SERVICES, type Services } from "../world/services";
-import type { World } from "../world/world";
-import type { Past } from "./past";
+import { EVENT_FAULTY, EVENT_PATH, EVENT_QUIET } from "../../core/events.ts";
+import { LEADER } from "../../core/raft/data/role.ts";
+import { isSingleCopy } from "../../core/raft/rules/witness.ts";
+import { Hints } from "../actors/hints.ts";
+import { Holders } from "../actors/holders.ts";
+import { LeaseTrial } from "../actors/lease-trial.ts";
+import { Operator } from "../actors/operator.ts";
+import { RingTurner } from "../actors/ring-turner.ts";
+import { Updater } from "../actors/updater.ts";
+import { Watches } from "../actors/watches.ts";
+import { HandOvers } from "../checks/hand-overs.ts";
+import { Leases } from "../checks/leases.ts";
+import type { Ledger } from "../checks/ledger.ts";
+import { LocalReads } from "../checks/local-reads.ts";
+import type { Operation } from "../history/history.ts";
+import { judge, type Verdict } from "../history/linearizability.ts";
+import type { Options } from "../options/options.ts";
+import type { SimulatedNode } from "../world/node.ts";
+import { NO_SERVICES, type Services } from "../world/services.ts";
+import type { World } from "../world/world.ts";
+import type { Past } from "./past.ts";
 
 export class Attendance {
 	readonly services: Services = { ...NO_SERVICES };

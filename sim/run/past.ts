@@ -6,16 +6,16 @@
  * the old keys, and none has an exception for them.
  */
 
-import type { Invariants } from "../checks/invariants";
-import { TrueEvents } from "../checks/true-events";
-import { FlashStrikes } from "../faults/flash-strikes";
-import { History, hexOf, type Question } from "../history/history";
-import type { Options } from "../options/options";
-import { SimulatedClient } from "../world/client";
-import type { SimulatedNode } from "../world/node";
-import type { Watcher, World } from "../world/world";
-import type { RunTrace } from "./trace";
-import { Violation } from "./violation";
+import type { Invariants } from "../checks/invariants.ts";
+import { TrueEvents } from "../checks/true-events.ts";
+import { FlashStrikes } from "../faults/flash-strikes.ts";
+import { History, hexOf, type Question } from "../history/history.ts";
+import type { Options } from "../options/options.ts";
+import { SimulatedClient } from "../world/client.ts";
+import type { SimulatedNode } from "../world/node.ts";
+import type { Watcher, World } from "../world/world.ts";
+import type { RunTrace } from "./trace.ts";
+import { Violation } from "./violation.ts";
 
 /** The clients of the workload have lower numbers, and watches higher ones. */
 const NUMBER = 0x7f;

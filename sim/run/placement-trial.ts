@@ -2,15 +2,15 @@
  * Checks the rules of core/replica/placement in a healed cluster. Whatever the hints are, the leadership must come to
  * rest. Then one rule gets a situation in which it must act.
  */
-import { NOBODY } from "../../core/configuration";
-import { REPLICATE } from "../../core/raft/data/progress";
-import { PRE_CANDIDATE } from "../../core/raft/data/role";
-import type { Raft } from "../../core/raft/raft";
-import { mayLead } from "../../core/raft/rules/successors";
-import type { Attacker } from "../faults/attacker";
-import type { Options } from "../options/options";
-import type { SimulatedNode } from "../world/node";
-import type { World } from "../world/world";
+import { NOBODY } from "../../core/configuration.ts";
+import { REPLICATE } from "../../core/raft/data/progress.ts";
+import { PRE_CANDIDATE } from "../../core/raft/data/role.ts";
+import type { Raft } from "../../core/raft/raft.ts";
+import { mayLead } from "../../core/raft/rules/successors.ts";
+import type { Attacker } from "../faults/attacker.ts";
+import type { Options } from "../options/options.ts";
+import type { SimulatedNode } from "../world/node.ts";
+import type { World } from "../world/world.ts";
 
 /** Longer than a leader waits for its router. */
 const REST_MS = 12_000;

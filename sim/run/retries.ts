@@ -3,14 +3,14 @@
  * leaders lose their power. Each write has a number as its value, and an observer counts in the nodes' histories how
  * often it was applied: at most once, whatever the client was told, and in the order of the client's verbs.
  */
-import type { Call } from "../../core/client/call";
-import { CLOSE, WINDOW } from "../../core/command";
-import { PROFILE_M } from "../../core/limits";
-import { DONE, isRefusal, OUTCOME_UNKNOWN } from "../../core/reasons";
-import type { Store } from "../../core/store/store";
-import type { NetworkFaults } from "../options/links";
-import { ClientEnd } from "../world/client-end";
-import { World } from "../world/world";
+import type { Call } from "../../core/client/call.ts";
+import { CLOSE, WINDOW } from "../../core/command.ts";
+import { PROFILE_M } from "../../core/limits.ts";
+import { DONE, isRefusal, OUTCOME_UNKNOWN } from "../../core/reasons.ts";
+import type { Store } from "../../core/store/store.ts";
+import type { NetworkFaults } from "../options/links.ts";
+import { ClientEnd } from "../world/client-end.ts";
+import { World } from "../world/world.ts";
 
 const NODES = 3;
 const CLIENTS = 8;

@@ -1,12 +1,12 @@
 /** Checks that wrong states are repaired: after a bit flips in a node's memory, all members have one state again. */
-import { LEADER } from "../../core/raft/data/role";
-import type { Workload } from "../actors/workload";
-import { flipsOf, MemoryStrikes } from "../faults/memory-strikes";
-import type { Nemesis } from "../faults/nemesis";
-import type { Options } from "../options/options";
-import { hasVoter } from "../world/electorate";
-import type { SimulatedNode } from "../world/node";
-import type { World } from "../world/world";
+import { LEADER } from "../../core/raft/data/role.ts";
+import type { Workload } from "../actors/workload.ts";
+import { flipsOf, MemoryStrikes } from "../faults/memory-strikes.ts";
+import type { Nemesis } from "../faults/nemesis.ts";
+import type { Options } from "../options/options.ts";
+import { hasVoter } from "../world/electorate.ts";
+import type { SimulatedNode } from "../world/node.ts";
+import type { World } from "../world/world.ts";
 
 /**
  * Time for a repair, in longest election timeouts. A leader compares states every fourth of them. A state that is wrong

@@ -9,35 +9,35 @@
  * A run with hints ends with a trial of the rules that they switch on (placement-trial.ts).
  * An aged run has a past before them (past.ts). All invariants are checked after every event. The same options give the same trace hash on every engine.
  */
-import type { Configuration } from "../../core/configuration";
-import { BASE_LEVEL } from "../../core/level";
-import { VAIN_TIMEOUTS } from "../../core/raft/hand-over";
-import { Administrator, Changes } from "../actors/administrator";
-import { Probe } from "../actors/probe";
-import { WATCH_MS_MAX } from "../actors/watches";
-import { Workload } from "../actors/workload";
-import { Invariants } from "../checks/invariants";
-import { Attacker, type SealedOptions } from "../faults/attacker";
-import type { Matrix } from "../faults/matrix";
-import { answerWithoutFlips } from "../faults/memory-strikes";
-import { Nemesis } from "../faults/nemesis";
-import type { History } from "../history/history";
-import { age, wear } from "../options/aged";
-import type { MessageFault } from "../options/links";
-import type { Options } from "../options/options";
-import { areEven, hasMember, hasVoter, isAgreed } from "../world/electorate";
-import type { SimulatedNode } from "../world/node";
-import { hasReturned, judgeStrays, noteReturns, restartWithStrays } from "../world/returns";
-import type { Services } from "../world/services";
-import { type Watcher, World } from "../world/world";
-import { changeAmongTheDead } from "./among-the-dead";
-import { Attendance } from "./attendance";
-import { Past } from "./past";
-import { tryPlacement } from "./placement-trial";
-import { awaitRightStates } from "./right-states";
-import { survivors } from "./survivors";
-import { RunTrace } from "./trace";
-import { Violation } from "./violation";
+import type { Configuration } from "../../core/configuration.ts";
+import { BASE_LEVEL } from "../../core/level.ts";
+import { VAIN_TIMEOUTS } from "../../core/raft/hand-over.ts";
+import { Administrator, Changes } from "../actors/administrator.ts";
+import { Probe } from "../actors/probe.ts";
+import { WATCH_MS_MAX } from "../actors/watches.ts";
+import { Workload } from "../actors/workload.ts";
+import { Invariants } from "../checks/invariants.ts";
+import { Attacker, type SealedOptions } from "../faults/attacker.ts";
+import type { Matrix } from "../faults/matrix.ts";
+import { answerWithoutFlips } from "../faults/memory-strikes.ts";
+import { Nemesis } from "../faults/nemesis.ts";
+import type { History } from "../history/history.ts";
+import { age, wear } from "../options/aged.ts";
+import type { MessageFault } from "../options/links.ts";
+import type { Options } from "../options/options.ts";
+import { areEven, hasMember, hasVoter, isAgreed } from "../world/electorate.ts";
+import type { SimulatedNode } from "../world/node.ts";
+import { hasReturned, judgeStrays, noteReturns, restartWithStrays } from "../world/returns.ts";
+import type { Services } from "../world/services.ts";
+import { type Watcher, World } from "../world/world.ts";
+import { changeAmongTheDead } from "./among-the-dead.ts";
+import { Attendance } from "./attendance.ts";
+import { Past } from "./past.ts";
+import { tryPlacement } from "./placement-trial.ts";
+import { awaitRightStates } from "./right-states.ts";
+import { survivors } from "./survivors.ts";
+import { RunTrace } from "./trace.ts";
+import { Violation } from "./violation.ts";
 
 export { Violation };
 

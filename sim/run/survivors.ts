@@ -1,8 +1,8 @@
 /** Chooses the nodes that are left alone at the end of a run; all others are dead forever. */
-import { isAsComplete } from "../world/electorate";
-import type { SimulatedNode } from "../world/node";
-import type { Services } from "../world/services";
-import type { World } from "../world/world";
+import { isAsComplete } from "../world/electorate.ts";
+import type { SimulatedNode } from "../world/node.ts";
+import type { Services } from "../world/services.ts";
+import type { World } from "../world/world.ts";
 
 /** Longer than any datagram travels, even a late copy on a slow link. */
 const ON_THE_WAY_MS = 12_000;

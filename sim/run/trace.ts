@@ -3,7 +3,7 @@
  * also kept in words, for people who look for the cause of a failure.
  */
 
-import { eventText } from "../../core/text/event-text";
+import { eventText } from "../../core/text/event-text.ts";
 
 /** Number of last steps that are kept in words. */
 const KEPT = 60;

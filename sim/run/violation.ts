@@ -1,6 +1,6 @@
-import type { History } from "../history/history";
-import type { World } from "../world/world";
-import type { RunTrace } from "./trace";
+import type { History } from "../history/history.ts";
+import type { World } from "../world/world.ts";
+import type { RunTrace } from "./trace.ts";
 
 /** The broken property, the time, and the events that led to it. */
 export class Violation extends Error {

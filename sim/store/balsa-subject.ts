@@ -1,19 +1,19 @@
 /** Gives the oracle's commands to `core/store`: encodes each command and applies it as the next entry of a log. */
-import { TransactionBuilder } from "../../core/client/transaction-builder";
-import * as commands from "../../core/command";
-import { ENTRY_COMMAND } from "../../core/entry";
-import type { Limits } from "../../core/limits";
-import * as program from "../../core/program";
-import { COUNT_ONLY, KEYS_ONLY } from "../../core/range-flags";
-import { BAD_REQUEST, COMPACTED, CONFLICT, DONE, LEASE_NOT_FOUND, reasonName } from "../../core/reasons";
-import { Reply } from "../../core/reply";
-import { Changes } from "../../core/store/changes";
-import { NO_LEASE } from "../../core/store/leases";
-import { Range as KeyRange } from "../../core/store/range";
-import { Store } from "../../core/store/store";
-import { WITH_BEFORE, WITHOUT_DELETIONS, WITHOUT_PUTS } from "../../core/watch-flags";
-import { EventReader } from "../../core/wire/events";
-import { PAGE_PAIR, PageReader } from "../../core/wire/page";
+import { TransactionBuilder } from "../../core/client/transaction-builder.ts";
+import * as commands from "../../core/command.ts";
+import { ENTRY_COMMAND } from "../../core/entry.ts";
+import type { Limits } from "../../core/limits.ts";
+import * as program from "../../core/program.ts";
+import { COUNT_ONLY, KEYS_ONLY } from "../../core/range-flags.ts";
+import { BAD_REQUEST, COMPACTED, CONFLICT, DONE, LEASE_NOT_FOUND, reasonName } from "../../core/reasons.ts";
+import { Reply } from "../../core/reply.ts";
+import { Changes } from "../../core/store/changes.ts";
+import { NO_LEASE } from "../../core/store/leases.ts";
+import { Range as KeyRange } from "../../core/store/range.ts";
+import { Store } from "../../core/store/store.ts";
+import { WITH_BEFORE, WITHOUT_DELETIONS, WITHOUT_PUTS } from "../../core/watch-flags.ts";
+import { EventReader } from "../../core/wire/events.ts";
+import { PAGE_PAIR, PageReader } from "../../core/wire/page.ts";
 import type {
 	Answer,
 	Bounds,
@@ -27,7 +27,7 @@ import type {
 	Subject,
 	Transaction,
 	Watch,
-} from "./commands";
+} from "./commands.ts";
 
 const BUFFER_BYTES = 0x10000;
 /** So few that many transactions take several pages. */

@@ -1,7 +1,7 @@
 /** Where Balsa differs from etcd by intention. The oracle allows these differences and no others. */
-import type { Command, Operation } from "./commands";
-import { isWithin } from "./commands";
-import { isAmbiguous } from "./model";
+import type { Command, Operation } from "./commands.ts";
+import { isWithin } from "./commands.ts";
+import { isAmbiguous } from "./model.ts";
 
 interface Difference {
 	readonly about: string;

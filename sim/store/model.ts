@@ -14,7 +14,7 @@ import {
 	NO_SPACE,
 	reasonName,
 	TOO_MANY_OPERATIONS,
-} from "../../core/reasons";
+} from "../../core/reasons.ts";
 import {
 	type Answer,
 	type Bounds,
@@ -31,7 +31,7 @@ import {
 	type Subject,
 	type Transaction,
 	type Watch,
-} from "./commands";
+} from "./commands.ts";
 
 /** Whose answers the model gives where Balsa and etcd differ (differences.ts). */
 export type Dialect = "etcd" | "balsa";

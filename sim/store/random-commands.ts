@@ -1,7 +1,7 @@
 /** Random commands for the oracle. They use few keys and short ranges, so they often meet. The seed decides them all. */
-import { Random } from "../random";
-import type { Bounds, Command, Comparison, Operation, Range } from "./commands";
-import type { StoreModel } from "./model";
+import { Random } from "../random.ts";
+import type { Bounds, Command, Comparison, Operation, Range } from "./commands.ts";
+import type { StoreModel } from "./model.ts";
 
 /** Some are prefixes of others, and two have the lowest and the highest byte. */
 const KEYS: readonly string[] = Object.freeze(["\0", "a", "a\0", "ab", "b", "ba", "c", "\xff"]);

@@ -1,6 +1,6 @@
 /** Stories about boards: their flash, and how they join and leave. */
-import { ROLE_LEARNER, ROLE_NONE, ROLE_VOTER } from "../../core/configuration";
-import type { Stage } from "./stage";
+import { ROLE_LEARNER, ROLE_NONE, ROLE_VOTER } from "../../core/configuration.ts";
+import type { Stage } from "./stage.ts";
 
 function begin(stage: Stage): void {
 	stage.elect(1);

@@ -1,6 +1,6 @@
 /** Stories about elections and logs. The figures are those of the Raft paper, as in test/scenarios. */
-import { CANDIDATE, LEADER, PRE_CANDIDATE } from "../../core/raft/data/role";
-import type { Stage } from "./stage";
+import { CANDIDATE, LEADER, PRE_CANDIDATE } from "../../core/raft/data/role.ts";
+import type { Stage } from "./stage.ts";
 
 /** @returns the term of each entry of a node's log, one digit each */
 function termsOf(stage: Stage, id: number): string {

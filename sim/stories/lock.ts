@@ -1,14 +1,14 @@
 /** The story of a lock. It makes the calls of core/client/recipes/line.ts itself, because a world runs no promises. */
-import type { Call } from "../../core/client/call";
-import { EXCLUDING, waiterKey } from "../../core/client/keys";
-import type { Verb } from "../../core/client/recipes/driver";
-import { bytesOf } from "../../core/client/recipes/names";
-import { grant, transact } from "../../core/client/store-calls";
-import { TransactionBuilder } from "../../core/client/transaction-builder";
-import { EQUAL, TARGET_CREATE_REVISION } from "../../core/program";
-import { DONE } from "../../core/reasons";
-import { ClientEnd } from "../world/client-end";
-import type { Stage } from "./stage";
+import type { Call } from "../../core/client/call.ts";
+import { EXCLUDING, waiterKey } from "../../core/client/keys.ts";
+import type { Verb } from "../../core/client/recipes/driver.ts";
+import { bytesOf } from "../../core/client/recipes/names.ts";
+import { grant, transact } from "../../core/client/store-calls.ts";
+import { TransactionBuilder } from "../../core/client/transaction-builder.ts";
+import { EQUAL, TARGET_CREATE_REVISION } from "../../core/program.ts";
+import { DONE } from "../../core/reasons.ts";
+import { ClientEnd } from "../world/client-end.ts";
+import type { Stage } from "./stage.ts";
 
 const PROGRAM_BYTES = 128;
 type Answer = Pick<Call, "createRevision" | "holds" | "lease">;

@@ -1,15 +1,15 @@
 /** The story of examples/pump. Each node has the real `Cluster` of application/ beside it. */
 
-import type { Host } from "../../application/access/host";
-import { Cluster } from "../../application/cluster";
-import { Runtime } from "../../application/runtime/runtime";
-import { DATAGRAM_BYTES, type Limits } from "../../core/limits";
-import type { Clock, Entropy, Network } from "../../core/ports";
-import type { Replica } from "../../core/replica/replica";
-import { clientAddress } from "../world/client-end";
-import type { SimulatedNetwork } from "../world/network";
-import { PORT, type SimulatedNode } from "../world/world";
-import type { Stage } from "./stage";
+import type { Host } from "../../application/access/host.ts";
+import { Cluster } from "../../application/cluster.ts";
+import { Runtime } from "../../application/runtime/runtime.ts";
+import { DATAGRAM_BYTES, type Limits } from "../../core/limits.ts";
+import type { Clock, Entropy, Network } from "../../core/ports.ts";
+import type { Replica } from "../../core/replica/replica.ts";
+import { clientAddress } from "../world/client-end.ts";
+import type { SimulatedNetwork } from "../world/network.ts";
+import { PORT, type SimulatedNode } from "../world/world.ts";
+import type { Stage } from "./stage.ts";
 
 const TURN_MS = 20;
 

@@ -1,18 +1,18 @@
 /** Runs a seed or a story from its start to its end, and gives its stream. */
-import { PROFILE_A } from "../../core/limits";
-import { drawOptions } from "../options/options";
-import { Run } from "../run/run";
-import { hashOfRuns } from "../run/trace";
-import { Stage, stageOptions } from "../stories/stage";
-import type { Simulated } from "../stream/link";
-import { Recorder } from "../stream/recorder";
-import type { Emit, Lamp } from "../stream/stream";
-import type { Story } from "../stream/titles";
-import { membership, powerCut, replacement, rot } from "./boards";
-import { election, figure7, figure8, lostAppend, partition } from "./consensus";
-import { lock } from "./lock";
-import { pump } from "./pump";
-import type { Script } from "./stage";
+import { PROFILE_A } from "../../core/limits.ts";
+import { drawOptions } from "../options/options.ts";
+import { Run } from "../run/run.ts";
+import { hashOfRuns } from "../run/trace.ts";
+import { Stage, stageOptions } from "../stories/stage.ts";
+import type { Simulated } from "../stream/link.ts";
+import { Recorder } from "../stream/recorder.ts";
+import type { Emit, Lamp } from "../stream/stream.ts";
+import type { Story } from "../stream/titles.ts";
+import { membership, powerCut, replacement, rot } from "./boards.ts";
+import { election, figure7, figure8, lostAppend, partition } from "./consensus.ts";
+import { lock } from "./lock.ts";
+import { pump } from "./pump.ts";
+import type { Script } from "./stage.ts";
 
 /** The script of each story, and the cluster that it needs. */
 const SCRIPTS: { readonly [story in Story]: Script } = Object.freeze({

@@ -2,24 +2,24 @@
  * The verbs of a story. A story decides what breaks, and which election timer ends first. Whole replicas do the rest, under
  * the simulator's invariants. Each step waits for what its words say, so a story fails when it is no longer true.
  */
-import { bytesOf } from "../../core/client/recipes/names";
-import { PUT } from "../../core/command";
-import { Configuration } from "../../core/configuration";
-import { type Limits, PROFILE_S } from "../../core/limits";
-import { LEADER } from "../../core/raft/data/role";
-import type { Raft } from "../../core/raft/raft";
-import { RECEIVER_AT } from "../../core/wire/frame";
-import { strike } from "../faults/hand-strikes";
-import { hexOf } from "../history/history";
-import { CALM } from "../options/links";
-import { drawOptions, type Options } from "../options/options";
-import type { PaletteFault } from "../options/palette";
-import type { Run } from "../run/run";
-import { Dissector } from "../stream/dissector";
-import { PLAYGROUND } from "../stream/link";
-import type { DatagramKind, Emit } from "../stream/stream";
-import type { SimulatedClient } from "../world/client";
-import { PORT, type World } from "../world/world";
+import { bytesOf } from "../../core/client/recipes/names.ts";
+import { PUT } from "../../core/command.ts";
+import { Configuration } from "../../core/configuration.ts";
+import { type Limits, PROFILE_S } from "../../core/limits.ts";
+import { LEADER } from "../../core/raft/data/role.ts";
+import type { Raft } from "../../core/raft/raft.ts";
+import { RECEIVER_AT } from "../../core/wire/frame.ts";
+import { strike } from "../faults/hand-strikes.ts";
+import { hexOf } from "../history/history.ts";
+import { CALM } from "../options/links.ts";
+import { drawOptions, type Options } from "../options/options.ts";
+import type { PaletteFault } from "../options/palette.ts";
+import type { Run } from "../run/run.ts";
+import { Dissector } from "../stream/dissector.ts";
+import { PLAYGROUND } from "../stream/link.ts";
+import type { DatagramKind, Emit } from "../stream/stream.ts";
+import type { SimulatedClient } from "../world/client.ts";
+import { PORT, type World } from "../world/world.ts";
 
 export interface Script {
 	readonly nodes: number;

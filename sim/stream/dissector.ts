@@ -1,5 +1,5 @@
 /** Tells the kinds of datagrams apart. */
-import { DATAGRAM_BYTES } from "../../core/limits";
+import { DATAGRAM_BYTES } from "../../core/limits.ts";
 import {
 	APPEND_REQUEST,
 	FETCH_REQUEST,
@@ -12,10 +12,10 @@ import {
 	TRANSFER_VOTE_REQUEST,
 	VOTE_REQUEST,
 	VOTE_RESPONSE,
-} from "../../core/raft/data/messages";
-import { Codec } from "../../core/wire/codec";
-import { CLIENT_ID, RECEIVER_AT, SENDER_AT, TAG_BYTES } from "../../core/wire/frame";
-import type { DatagramKind } from "./stream";
+} from "../../core/raft/data/messages.ts";
+import { Codec } from "../../core/wire/codec.ts";
+import { CLIENT_ID, RECEIVER_AT, SENDER_AT, TAG_BYTES } from "../../core/wire/frame.ts";
+import type { DatagramKind } from "./stream.ts";
 
 const VOTES = [PRE_VOTE_REQUEST, PRE_VOTE_RESPONSE, VOTE_REQUEST, VOTE_RESPONSE, TRANSFER_VOTE_REQUEST, TIMEOUT_NOW];
 const COPIES = [SNAPSHOT_REQUEST, FETCH_REQUEST, FETCH_RESPONSE];

@@ -1,9 +1,9 @@
 /** What a link to the page holds after its "#": the source of the stream, the commit, and a moment. */
-import { NO_FAULT } from "../options/command";
-import { isFaultName } from "../options/names";
-import type { Overrides } from "../options/options";
-import { parseStrike, strikeText } from "../options/palette";
-import { isStory, type Story } from "./titles";
+import { NO_FAULT } from "../options/command.ts";
+import { isFaultName } from "../options/names.ts";
+import type { Overrides } from "../options/options.ts";
+import { parseStrike, strikeText } from "../options/palette.ts";
+import { isStory, type Story } from "./titles.ts";
 
 export type Simulated = { readonly seed: number; readonly overrides: Overrides } | { readonly story: Story };
 /** `live` is the token that `balsa view` demands. */

@@ -1,11 +1,11 @@
 /** The views of a simulated node, read from its memory. */
-import { isForgetful } from "../../core/journal/status";
-import { LEADER } from "../../core/raft/data/role";
-import { LeaseClock } from "../../core/replica/kv/lease-clock";
-import type { Member } from "../../core/replica/member";
-import type { SimulatedNode } from "../world/node";
-import { DARK, type KeyView, type NodeView } from "./stream";
-import { roleOf, runsOf, textOf } from "./views";
+import { isForgetful } from "../../core/journal/status.ts";
+import { LEADER } from "../../core/raft/data/role.ts";
+import { LeaseClock } from "../../core/replica/kv/lease-clock.ts";
+import type { Member } from "../../core/replica/member.ts";
+import type { SimulatedNode } from "../world/node.ts";
+import { DARK, type KeyView, type NodeView } from "./stream.ts";
+import { roleOf, runsOf, textOf } from "./views.ts";
 
 /** @param clockMs by the node's clock @param nowMs the stream's time @returns the same moment in the stream */
 function inStream({ clock }: SimulatedNode, clockMs: number, nowMs: number): number {

@@ -1,14 +1,14 @@
 /** Turns a run of the simulator into the stream. */
-import { APPEND_REQUEST, APPEND_RESPONSE, APPEND_RESPONSE_ROUND, APPEND_ROUND } from "../../core/raft/data/messages";
-import type { Operation } from "../history/history";
-import { isFaultName } from "../options/names";
-import type { Run } from "../run/run";
-import type { SimulatedNode } from "../world/node";
-import type { Onlooker } from "../world/world";
-import { Dissector } from "./dissector";
-import { keyViews, nodeView } from "./node-views";
-import { type Emit, type FlashView, type NodeView, type StreamEvent, trackOf } from "./stream";
-import { placesOf } from "./views";
+import { APPEND_REQUEST, APPEND_RESPONSE, APPEND_RESPONSE_ROUND, APPEND_ROUND } from "../../core/raft/data/messages.ts";
+import type { Operation } from "../history/history.ts";
+import { isFaultName } from "../options/names.ts";
+import type { Run } from "../run/run.ts";
+import type { SimulatedNode } from "../world/node.ts";
+import type { Onlooker } from "../world/world.ts";
+import { Dissector } from "./dissector.ts";
+import { keyViews, nodeView } from "./node-views.ts";
+import { type Emit, type FlashView, type NodeView, type StreamEvent, trackOf } from "./stream.ts";
+import { placesOf } from "./views.ts";
 
 /** A node that takes no turn for longer than its flash can stall is shown as paused. */
 const PAUSED_MS_MIN = 500;

@@ -1,10 +1,10 @@
 /** Turns parts of a node into their views. Nothing here reads flash: a read may change what a simulated chip does next. */
-import { isVoting, isWitness, ROLE_NONE } from "../../core/configuration";
-import type { Journal } from "../../core/journal/journal";
-import { FOLLOWER } from "../../core/raft/data/role";
-import { roleName } from "../../core/wire/status";
-import { hexOf } from "../history/history";
-import type { FlashView, TermRun } from "./stream";
+import { isVoting, isWitness, ROLE_NONE } from "../../core/configuration.ts";
+import type { Journal } from "../../core/journal/journal.ts";
+import { FOLLOWER } from "../../core/raft/data/role.ts";
+import { roleName } from "../../core/wire/status.ts";
+import { hexOf } from "../history/history.ts";
+import type { FlashView, TermRun } from "./stream.ts";
 
 /** More entries than a lane of the page has room for. */
 const ENTRIES_SHOWN = 40;

@@ -1,7 +1,7 @@
 /** The builds that simulated nodes run besides ours. */
-import { ENTRY_NO_OP } from "../../core/entry";
-import { BUILD, type Build, FIRST_LEVEL } from "../../core/raft/data/levels";
-import type { Replica } from "../../core/replica/replica";
+import { ENTRY_NO_OP } from "../../core/entry.ts";
+import { BUILD, type Build, FIRST_LEVEL } from "../../core/raft/data/levels.ts";
+import type { Replica } from "../../core/replica/replica.ts";
 
 /** Our build without its raise. A cluster that runs it stays at a low level, as one with a dead member does. */
 export const STAYING_BUILD: Build = Object.freeze({ ...BUILD, base: FIRST_LEVEL });

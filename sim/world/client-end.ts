@@ -1,16 +1,16 @@
 /** The production client at its end of the simulated network: its turns, datagrams, and one answer for each call. */
-import { type Call, WAITING } from "../../core/client/call";
-import { Client } from "../../core/client/client";
-import type { ClientLimits } from "../../core/client/limits";
-import type { Watch } from "../../core/client/watch";
-import { DATAGRAM_BYTES } from "../../core/limits";
-import type { Network } from "../../core/ports";
-import { DONE } from "../../core/reasons";
-import { OPERATION_WRITE } from "../../core/wire/client-messages";
-import type { SimulatedNetwork } from "./network";
-import { clientNetwork } from "./sealing";
-import type { World } from "./world";
-import { BASE_ADDRESS, CLUSTER_HIGH, CLUSTER_LOW, PORT } from "./world";
+import { type Call, WAITING } from "../../core/client/call.ts";
+import { Client } from "../../core/client/client.ts";
+import type { ClientLimits } from "../../core/client/limits.ts";
+import type { Watch } from "../../core/client/watch.ts";
+import { DATAGRAM_BYTES } from "../../core/limits.ts";
+import type { Network } from "../../core/ports.ts";
+import { DONE } from "../../core/reasons.ts";
+import { OPERATION_WRITE } from "../../core/wire/client-messages.ts";
+import type { SimulatedNetwork } from "./network.ts";
+import { clientNetwork } from "./sealing.ts";
+import type { World } from "./world.ts";
+import { BASE_ADDRESS, CLUSTER_HIGH, CLUSTER_LOW, PORT } from "./world.ts";
 
 const LIMITS = Object.freeze({ members: 7, writes: 4, reads: 4, requestBytes: 512 });
 

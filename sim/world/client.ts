@@ -3,19 +3,19 @@
  * history. Local reads promise less, so they go to a checker of their own.
  */
 
-import type { Call } from "../../core/client/call";
-import type { Client } from "../../core/client/client";
-import { getFrom, LINEARIZABLE, LOCAL, rangeFrom } from "../../core/client/node-calls";
-import { deleteRange, transact } from "../../core/client/store-calls";
-import { TransactionBuilder } from "../../core/client/transaction-builder";
-import { WINDOW } from "../../core/command";
-import { EQUAL, TARGET_MOD_REVISION } from "../../core/program";
-import { DONE } from "../../core/reasons";
-import type { History, Question } from "../history/history";
-import { bytesOf, ClientEnd } from "./client-end";
-import type { World } from "./world";
+import type { Call } from "../../core/client/call.ts";
+import type { Client } from "../../core/client/client.ts";
+import { getFrom, LINEARIZABLE, LOCAL, rangeFrom } from "../../core/client/node-calls.ts";
+import { deleteRange, transact } from "../../core/client/store-calls.ts";
+import { TransactionBuilder } from "../../core/client/transaction-builder.ts";
+import { WINDOW } from "../../core/command.ts";
+import { EQUAL, TARGET_MOD_REVISION } from "../../core/program.ts";
+import { DONE } from "../../core/reasons.ts";
+import type { History, Question } from "../history/history.ts";
+import { bytesOf, ClientEnd } from "./client-end.ts";
+import type { World } from "./world.ts";
 
-export { clientAddress } from "./client-end";
+export { clientAddress } from "./client-end.ts";
 
 const EMPTY = new Uint8Array(0);
 /** The lowest key, and the end of a range without one. */

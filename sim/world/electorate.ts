@@ -1,6 +1,6 @@
 /** Which members must agree: a majority of the voters, in both halves while a configuration is joint. */
-import { type Configuration, isVoting, NOBODY } from "../../core/configuration";
-import type { SimulatedNode } from "./node";
+import { type Configuration, isVoting, NOBODY } from "../../core/configuration.ts";
+import type { SimulatedNode } from "./node.ts";
 
 /**
  * @param holds whether the node with this id and incarnation agrees

@@ -1,5 +1,5 @@
 /** The simulated network's end at one node or client: a bounded inbox. The world carries the datagrams. */
-import type { Network } from "../../core/ports";
+import type { Network } from "../../core/ports.ts";
 
 /** Datagrams that may wait at a node. Further ones are dropped, as by a driver's queue. */
 const INBOX_MAX = 80;

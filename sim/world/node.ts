@@ -1,12 +1,12 @@
 /** One simulated board: its flash, which outlives it, its clock, and the replica while it has power. */
-import type { Limits } from "../../core/limits";
-import type { Clock } from "../../core/ports";
-import { BUILD, type Build } from "../../core/raft/data/levels";
-import type { Replica } from "../../core/replica/replica";
-import type { SimulatedFlash } from "../flash/simulated-flash";
-import type { TreeLimits } from "../options/engines";
-import type { Oddity } from "../options/names";
-import type { SimulatedNetwork } from "./network";
+import type { Limits } from "../../core/limits.ts";
+import type { Clock } from "../../core/ports.ts";
+import { BUILD, type Build } from "../../core/raft/data/levels.ts";
+import type { Replica } from "../../core/replica/replica.ts";
+import type { SimulatedFlash } from "../flash/simulated-flash.ts";
+import type { TreeLimits } from "../options/engines.ts";
+import type { Oddity } from "../options/names.ts";
+import type { SimulatedNetwork } from "./network.ts";
 
 /** The world's time, which no node sees. */
 export interface WorldTime {

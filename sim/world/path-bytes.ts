@@ -2,11 +2,11 @@
  * The datagram length that a path must carry for everything to work across it. A single entry, one pair of a range
  * and one value are never divided. Batches of entries, chunks and pages can be made smaller.
  */
-import { ENTRY_HEADER_BYTES } from "../../core/entry";
-import type { Limits } from "../../core/limits";
-import { CHUNK_BYTES_MIN } from "../../core/raft/data/paths";
-import { configurationBytesMax } from "../../core/wire/configuration";
-import { FRAME_BYTES } from "../../core/wire/frame";
+import { ENTRY_HEADER_BYTES } from "../../core/entry.ts";
+import type { Limits } from "../../core/limits.ts";
+import { CHUNK_BYTES_MIN } from "../../core/raft/data/paths.ts";
+import { configurationBytesMax } from "../../core/wire/configuration.ts";
+import { FRAME_BYTES } from "../../core/wire/frame.ts";
 
 /** Most bytes that a frame is longer if the cluster has a key. */
 export const SEAL_BYTES = 20;

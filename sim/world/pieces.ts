@@ -3,9 +3,9 @@
  * meanwhile. Each item is compared with those that were written at once when the snapshot began: a snapshot is never
  * torn.
  */
-import { compare } from "../../core/bytes";
-import { StoreWriter } from "../../core/store/snapshot-writer";
-import type { Store } from "../../core/store/store";
+import { compare } from "../../core/bytes.ts";
+import { StoreWriter } from "../../core/store/snapshot-writer.ts";
+import type { Store } from "../../core/store/store.ts";
 
 /** As the integers in the head of a snapshot. */
 const INTEGERS = 6;

@@ -1,9 +1,9 @@
 /** Follows nodes that have forgotten their promises until they vote again, in their next incarnation. */
-import { isForgetful } from "../../core/journal/status";
-import { LEADER } from "../../core/raft/data/role";
-import { hasVoter } from "./electorate";
-import type { SimulatedNode } from "./node";
-import type { World } from "./world";
+import { isForgetful } from "../../core/journal/status.ts";
+import { LEADER } from "../../core/raft/data/role.ts";
+import { hasVoter } from "./electorate.ts";
+import type { SimulatedNode } from "./node.ts";
+import type { World } from "./world.ts";
 
 /** @returns true if a majority remembers its promises without this node */
 export function mayForget({ nodes }: World, node: SimulatedNode): boolean {

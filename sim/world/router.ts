@@ -6,8 +6,8 @@
  * that the router has assigned.
  */
 
-import type { Random } from "../random";
-import type { SimulatedNode } from "./node";
+import type { Random } from "../random.ts";
+import type { SimulatedNode } from "./node.ts";
 
 /** New addresses, which no board had before, begin here; they differ from all others in their last two bytes. */
 const NEW_ADDRESSES = 0x0a4d4000;

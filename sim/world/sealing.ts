@@ -1,10 +1,10 @@
 /** The key of a simulated cluster whose frames are sealed, and the networks of its clients. */
-import type { Identity } from "../../core/journal/identity";
-import { SECRET_BYTES, type Secret } from "../../core/journal/secret";
-import type { Cipher, Entropy, Network } from "../../core/ports";
-import { ClientNetwork } from "../../core/secure/client-network";
-import { ClientSeal } from "../../core/secure/client-seal";
-import { clientKey } from "../../core/secure/keys";
+import type { Identity } from "../../core/journal/identity.ts";
+import { SECRET_BYTES, type Secret } from "../../core/journal/secret.ts";
+import type { Cipher, Entropy, Network } from "../../core/ports.ts";
+import { ClientNetwork } from "../../core/secure/client-network.ts";
+import { ClientSeal } from "../../core/secure/client-seal.ts";
+import { clientKey } from "../../core/secure/keys.ts";
 
 /** The cluster's key, if its frames are sealed. */
 export const SECRET: Secret = Object.freeze({ id: 7, bytes: new Uint8Array(SECRET_BYTES).fill(0x5e) });

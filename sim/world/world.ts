@@ -3,33 +3,33 @@
  * decides everything that happens. Nothing here is mocked above the ports: the codec, the flash
  * format, the sessions and the recovery are those that ship.
  */
-import { Configuration, DRIFT_PER_MILLE, ROLE_NONE, ROLE_VOTER, ROLE_WITNESS } from "../../core/configuration";
-import type { Identity } from "../../core/journal/identity";
-import type { Limits } from "../../core/limits";
-import { type Cipher, type Entropy, FLASH_WORN_TEXT, type Gauges, type Trace } from "../../core/ports";
-import { BUILD, type Build, speaks } from "../../core/raft/data/levels";
-import { LEADER } from "../../core/raft/data/role";
-import { formatNode, joiningConfiguration } from "../../core/replica/format";
-import { LsmReplica } from "../../core/replica/lsm/replica";
-import type { NodePorts } from "../../core/replica/node-ports";
-import type { StateMachine } from "../../core/state-machine";
-import { treeEngineOf } from "../../core/store/lsm/engine";
-import { Store } from "../../core/store/store";
-import { finishStart, type Pace, takeTurn } from "../flash/charges";
-import { SimulatedFlash } from "../flash/simulated-flash";
-import { type TreeLimits, treeFlashBytes } from "../options/engines";
-import { Links, type MessageFault, type NetworkFaults } from "../options/links";
-import { Random } from "../random";
-import { NEXT_BUILD, NEXT_LEVEL, STAYING_BUILD, teachNextLevel } from "./builds";
-import { EventQueue } from "./events";
-import { type Datagram, SimulatedNetwork } from "./network";
-import { SimulatedNode } from "./node";
-import { pathBytesMin, SEAL_BYTES } from "./path-bytes";
-import { writeInPieces } from "./pieces";
-import { Router } from "./router";
-import { SECRET } from "./sealing";
+import { Configuration, DRIFT_PER_MILLE, ROLE_NONE, ROLE_VOTER, ROLE_WITNESS } from "../../core/configuration.ts";
+import type { Identity } from "../../core/journal/identity.ts";
+import type { Limits } from "../../core/limits.ts";
+import { type Cipher, type Entropy, FLASH_WORN_TEXT, type Gauges, type Trace } from "../../core/ports.ts";
+import { BUILD, type Build, speaks } from "../../core/raft/data/levels.ts";
+import { LEADER } from "../../core/raft/data/role.ts";
+import { formatNode, joiningConfiguration } from "../../core/replica/format.ts";
+import { LsmReplica } from "../../core/replica/lsm/replica.ts";
+import type { NodePorts } from "../../core/replica/node-ports.ts";
+import type { StateMachine } from "../../core/state-machine.ts";
+import { treeEngineOf } from "../../core/store/lsm/engine.ts";
+import { Store } from "../../core/store/store.ts";
+import { finishStart, type Pace, takeTurn } from "../flash/charges.ts";
+import { SimulatedFlash } from "../flash/simulated-flash.ts";
+import { type TreeLimits, treeFlashBytes } from "../options/engines.ts";
+import { Links, type MessageFault, type NetworkFaults } from "../options/links.ts";
+import { Random } from "../random.ts";
+import { NEXT_BUILD, NEXT_LEVEL, STAYING_BUILD, teachNextLevel } from "./builds.ts";
+import { EventQueue } from "./events.ts";
+import { type Datagram, SimulatedNetwork } from "./network.ts";
+import { SimulatedNode } from "./node.ts";
+import { pathBytesMin, SEAL_BYTES } from "./path-bytes.ts";
+import { writeInPieces } from "./pieces.ts";
+import { Router } from "./router.ts";
+import { SECRET } from "./sealing.ts";
 
-export type { SimulatedNode } from "./node";
+export type { SimulatedNode } from "./node.ts";
 
 export const CLUSTER_HIGH = 0x0ba15a00;
 export const CLUSTER_LOW = 0x00c0ffee;

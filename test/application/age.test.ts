@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { ageOf } from "../../application/recipes/age";
-import { RevisionTimes } from "../../application/recipes/revision-times";
-import { Random } from "../../sim/random";
-import { elected } from "./plant";
+import { ageOf } from "../../application/recipes/age.ts";
+import { RevisionTimes } from "../../application/recipes/revision-times.ts";
+import { Random } from "../../sim/random.ts";
+import { elected } from "./plant.ts";
 
 function assertBound(ageMs: number, trueMs: number): void {
 	assert.ok(ageMs >= trueMs && ageMs <= 1.1 * trueMs + 2000, `${ageMs} ms for a true age of ${trueMs} ms`);

@@ -1,9 +1,9 @@
 /** What alarms cost the flash of the settings. Weeks pass here, so the setting is used without a cluster. */
 import assert from "node:assert/strict";
-import type { Host } from "../../application/access/host";
-import { AlarmSetting } from "../../application/problems/alarm-setting";
-import type { Finding } from "../../core/wire/problems";
-import { NvsPages } from "../../host/testing/esp32/nvs";
+import type { Host } from "../../application/access/host.ts";
+import { AlarmSetting } from "../../application/problems/alarm-setting.ts";
+import type { Finding } from "../../core/wire/problems.ts";
+import { NvsPages } from "../../host/testing/esp32/nvs.ts";
 
 const DAYS = 10;
 const STEP_MS = 30_000;

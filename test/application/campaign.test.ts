@@ -1,12 +1,12 @@
 /** `Cluster.lead`: at most one board leads, and one does whenever it can. */
 import assert from "node:assert/strict";
-import { Configuration, ROLE_LEARNER, ROLE_VOTER } from "../../core/configuration";
-import { noteOldImage } from "../../core/journal/boot/remains";
-import { SECRET_BYTES } from "../../core/journal/secret";
-import { PROFILE_A } from "../../core/limits";
-import { KEYS_ADD, KEYS_REMOVE, KEYS_USE, OPERATION_GET } from "../../core/wire/client-messages";
-import { CLIENT_ID, RECEIVER_AT, SENDER_AT } from "../../core/wire/frame";
-import { Plant, PORT, Station } from "./plant";
+import { Configuration, ROLE_LEARNER, ROLE_VOTER } from "../../core/configuration.ts";
+import { noteOldImage } from "../../core/journal/boot/remains.ts";
+import { SECRET_BYTES } from "../../core/journal/secret.ts";
+import { PROFILE_A } from "../../core/limits.ts";
+import { KEYS_ADD, KEYS_REMOVE, KEYS_USE, OPERATION_GET } from "../../core/wire/client-messages.ts";
+import { CLIENT_ID, RECEIVER_AT, SENDER_AT } from "../../core/wire/frame.ts";
+import { Plant, PORT, Station } from "./plant.ts";
 
 /** Notes each start and stop. A start beside a running pump fails the test. */
 class Pumps {

@@ -1,13 +1,13 @@
 /** The calls of `Cluster` besides `lead`. */
 import assert from "node:assert/strict";
-import type { Cluster } from "../../application/cluster";
-import { textFrom } from "../../core/bytes";
-import { EVENT_EXCEPTION } from "../../core/events";
-import { PROFILE_A } from "../../core/limits";
-import { CLIENT_ID, RECEIVER_AT } from "../../core/wire/frame";
-import { Counter } from "../../examples/counter";
-import { Random } from "../../sim/random";
-import { Plant } from "./plant";
+import type { Cluster } from "../../application/cluster.ts";
+import { textFrom } from "../../core/bytes.ts";
+import { EVENT_EXCEPTION } from "../../core/events.ts";
+import { PROFILE_A } from "../../core/limits.ts";
+import { CLIENT_ID, RECEIVER_AT } from "../../core/wire/frame.ts";
+import { Counter } from "../../examples/counter.ts";
+import { Random } from "../../sim/random.ts";
+import { Plant } from "./plant.ts";
 
 function told(cluster: Cluster, prefix: string): string[] {
 	const events: string[] = [];

@@ -1,8 +1,8 @@
 /** Counters on a bad day: slow links, lost answers, and writers that end without a word. */
 import assert from "node:assert/strict";
-import * as recipes from "../../application/recipes/all";
-import { PROFILE_A } from "../../core/limits";
-import { ClientStation, elected, keysOf, losingAnswers, Plant } from "./plant";
+import * as recipes from "../../application/recipes/all.ts";
+import { PROFILE_A } from "../../core/limits.ts";
+import { ClientStation, elected, keysOf, losingAnswers, Plant } from "./plant.ts";
 
 const { add, pulseCounter, Queue, update } = recipes;
 

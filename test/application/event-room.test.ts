@@ -1,7 +1,7 @@
 /** Which alarms stay in a full list of events. */
 import assert from "node:assert/strict";
-import { CHANGE, type Line, STANDING, stampOf } from "../../application/events/lines";
-import { type Edit, linesOf, withChange, withLine } from "../../application/events/room";
+import { CHANGE, type Line, STANDING, stampOf } from "../../application/events/lines.ts";
+import { type Edit, linesOf, withChange, withLine } from "../../application/events/room.ts";
 
 /** @param steps "a+1" raises alarm a on board 1, and "a-1" ends it @returns the alarms that outlast many other events */
 function keptAfter(steps: string): string {

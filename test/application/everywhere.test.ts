@@ -1,6 +1,6 @@
 /** The common cases on boards. test/host/connect/everywhere.test.ts runs them with `connect()`. */
-import { runEverywhere, type Site } from "./everywhere";
-import { ClientStation, Plant } from "./plant";
+import { runEverywhere, type Site } from "./everywhere.ts";
+import { ClientStation, Plant } from "./plant.ts";
 
 async function run(isClient: boolean, test: (site: Site) => Promise<void>): Promise<void> {
 	const plant = new Plant(3, { hasKey: isClient });

@@ -1,7 +1,7 @@
 /** The cases that each kind of `Cluster` runs: a member's, a client board's, and that of `connect()`. All have profile A. */
 import assert from "node:assert/strict";
-import type { Cluster } from "../../application/cluster";
-import * as recipes from "../../application/recipes/all";
+import type { Cluster } from "../../application/cluster.ts";
+import * as recipes from "../../application/recipes/all.ts";
 
 const { add, lastKnown, pulseCounter, Queue, share, update } = recipes;
 

@@ -1,8 +1,8 @@
 /** The leases that puts with a time to live leave behind when they fail. */
 import assert from "node:assert/strict";
-import { promise } from "../../application/calls/promised";
-import { revoke } from "../../core/client/store-calls";
-import { ClientStation, keysOf, Plant, type Station } from "./plant";
+import { promise } from "../../application/calls/promised.ts";
+import { revoke } from "../../core/client/store-calls.ts";
+import { ClientStation, keysOf, Plant, type Station } from "./plant.ts";
 
 const TTL = { ttlSeconds: 3600 };
 

@@ -1,10 +1,10 @@
 /** Conditions 7 and 8 of application/recipes/fair/campaign.ts: one load on several limits. */
 import assert from "node:assert/strict";
-import { Division, type Limit, type Waiter } from "../../application/recipes/fair/division";
-import { textOf } from "../../application/runtime/data";
-import { keyOf } from "../../core/client/recipes/names";
-import { Random } from "../../sim/random";
-import { RISEN_MS, site } from "./fair-site";
+import { Division, type Limit, type Waiter } from "../../application/recipes/fair/division.ts";
+import { textOf } from "../../application/runtime/data.ts";
+import { keyOf } from "../../core/client/recipes/names.ts";
+import { Random } from "../../sim/random.ts";
+import { RISEN_MS, site } from "./fair-site.ts";
 
 const limits = { L1: {}, L2: {}, L3: {} };
 

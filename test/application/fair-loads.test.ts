@@ -1,9 +1,9 @@
 /** Conditions 9 to 11 of application/recipes/fair/campaign.ts: loads that disobey, and meters that err or die. */
 import assert from "node:assert/strict";
-import { ownProblems } from "../../application/problems/own";
-import type { FairShareOptions } from "../../application/recipes/all";
-import { RISEN_MS, SAFE, site } from "./fair-site";
-import type { Station } from "./plant";
+import { ownProblems } from "../../application/problems/own.ts";
+import type { FairShareOptions } from "../../application/recipes/all.ts";
+import { RISEN_MS, SAFE, site } from "./fair-site.ts";
+import type { Station } from "./plant.ts";
 
 const codesOf = ({ runtime }: Station) => ownProblems(runtime, undefined).map(({ code }) => code);
 

@@ -1,10 +1,10 @@
 /** Conditions 1 to 6 of application/recipes/fair/campaign.ts. Each has a test that notices its mutants. */
 import assert from "node:assert/strict";
-import { ownProblems } from "../../application/problems/own";
-import { type FairShareOptions, share } from "../../application/recipes/all";
-import { CLIENT_ID, RECEIVER_AT, SENDER_AT } from "../../core/wire/frame";
-import { RISEN_MS, SAFE, site } from "./fair-site";
-import type { Station } from "./plant";
+import { ownProblems } from "../../application/problems/own.ts";
+import { type FairShareOptions, share } from "../../application/recipes/all.ts";
+import { CLIENT_ID, RECEIVER_AT, SENDER_AT } from "../../core/wire/frame.ts";
+import { RISEN_MS, SAFE, site } from "./fair-site.ts";
+import type { Station } from "./plant.ts";
 
 /** Two cars of 16 A each, of which the first is at a follower. */
 async function twoCars(common: Partial<FairShareOptions> = {}) {

@@ -1,7 +1,7 @@
 /** A plant whose stations are chargers that share the budget "fuse". */
-import { type FairShare, type FairShareOptions, fairShare } from "../../application/recipes/all";
-import { withPins } from "./pins";
-import { Plant, type Station } from "./plant";
+import { type FairShare, type FairShareOptions, fairShare } from "../../application/recipes/all.ts";
+import { withPins } from "./pins.ts";
+import { Plant, type Station } from "./plant.ts";
 
 export const SAFE = { 1: 6, 2: 6, 3: 6 };
 /** After this time, a load is no longer rising. */

@@ -1,8 +1,8 @@
 /** What flapping faults cost the flash of the settings. Weeks pass here, so the faults run without a cluster. */
 import assert from "node:assert/strict";
-import { SavedFaults } from "../../application/job/saved-faults";
-import type { Runtime } from "../../application/runtime/runtime";
-import { NvsPages } from "../../host/testing/esp32/nvs";
+import { SavedFaults } from "../../application/job/saved-faults.ts";
+import type { Runtime } from "../../application/runtime/runtime.ts";
+import { NvsPages } from "../../host/testing/esp32/nvs.ts";
 
 const DAYS = 10;
 const STEP_MS = 30_000;

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { Plant, type Station } from "./plant";
+import { Plant, type Station } from "./plant.ts";
 
 /** Boots a station, and collects each value of "heat" that its program sees. */
 function bootAndLook(plant: Plant, station: Station): Set<string | undefined> {

@@ -1,7 +1,7 @@
 /** A Raft leader with a bad link gives its leadership away, and a network that is bad everywhere does not make it wander. */
 import assert from "node:assert/strict";
-import { LEADER } from "../../core/raft/data/role";
-import { Plant, type Station } from "./plant";
+import { LEADER } from "../../core/raft/data/role.ts";
+import { Plant, type Station } from "./plant.ts";
 
 const leads = ({ member }: Station) => member.raft.role === LEADER;
 

@@ -1,7 +1,7 @@
 /** The recipe `lastKnown`: only committed values, their age, and the wear of the flash. */
 import assert from "node:assert/strict";
-import { lastKnown } from "../../application/recipes/all";
-import { Plant, type Station } from "./plant";
+import { lastKnown } from "../../application/recipes/all.ts";
+import { Plant, type Station } from "./plant.ts";
 
 async function withSetting() {
 	const plant = new Plant(3);

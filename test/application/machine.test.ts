@@ -1,9 +1,9 @@
 /** Rest times, and jobs that run without a majority. test/site has both under random faults. */
 import assert from "node:assert/strict";
-import type { LeadOptions } from "../../application/job/campaign";
-import { faultContact, share } from "../../application/recipes/all";
-import { withPins } from "./pins";
-import { elected, type Plant, type Station } from "./plant";
+import type { LeadOptions } from "../../application/job/campaign.ts";
+import { faultContact, share } from "../../application/recipes/all.ts";
+import { withPins } from "./pins.ts";
+import { elected, type Plant, type Station } from "./plant.ts";
 
 const PIN = 4;
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { STANDING, stampOf } from "../../application/events/lines";
-import { Notices } from "../../application/events/notices";
-import { PROBLEM_CODES, THE_SITE } from "../../core/wire/problems";
+import { STANDING, stampOf } from "../../application/events/lines.ts";
+import { Notices } from "../../application/events/notices.ts";
+import { PROBLEM_CODES, THE_SITE } from "../../core/wire/problems.ts";
 
 const standing = (code: "ALARM" | "NO_ANSWER", board: number, name: string) => {
 	return { kind: `${PROBLEM_CODES.indexOf(code)}`, board, begin: stampOf(1, 0), end: STANDING, name, text: "" };

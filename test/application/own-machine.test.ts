@@ -1,8 +1,8 @@
 /** `propose` and `query` of programs on members. */
 import assert from "node:assert/strict";
-import { BUSY, KEY_NOT_FOUND, NO_SPACE, reasonName, SESSION_LIMIT } from "../../core/reasons";
-import { commandOf, Tally } from "../sim/tally";
-import { Plant } from "./plant";
+import { BUSY, KEY_NOT_FOUND, NO_SPACE, reasonName, SESSION_LIMIT } from "../../core/reasons.ts";
+import { commandOf, Tally } from "../sim/tally.ts";
+import { Plant } from "./plant.ts";
 
 describe("a program with a state machine of its own", () => {
 	for (const hasKey of [false, true])

@@ -1,8 +1,8 @@
 /** The limit of the posts over several days. test/host/testing/chatter.test.ts has whole boards. */
 import assert from "node:assert/strict";
-import { END_MS, REMINDED, SEEN, SENT, UNCERTAIN } from "../../application/alerts/entry";
-import { Ledger } from "../../application/alerts/ledger";
-import type { Problem } from "../../core/wire/problems";
+import { END_MS, REMINDED, SEEN, SENT, UNCERTAIN } from "../../application/alerts/entry.ts";
+import { Ledger } from "../../application/alerts/ledger.ts";
+import type { Problem } from "../../core/wire/problems.ts";
 
 const MINUTE_MS = 60_000;
 const DAY = 1440;

@@ -1,7 +1,7 @@
 /** Outputs for the stations of a plant, over the simulated twin of the native code. */
-import { SimulatedOutputs } from "../../platform/simulated/outputs";
-import type { Wiring } from "../../platform/simulated/wiring";
-import type { Plant, Station } from "./plant";
+import { SimulatedOutputs } from "../../platform/simulated/outputs.ts";
+import type { Wiring } from "../../platform/simulated/wiring.ts";
+import type { Plant, Station } from "./plant.ts";
 
 /** @returns a function that tells whether a pin of the station is on */
 export function withPins(plant: Plant, station: Station): (pin: number) => boolean {

@@ -1,10 +1,10 @@
 /** Ephemeral keys: the board puts one again whenever it is missing, until its own program sets or deletes it. */
 import assert from "node:assert/strict";
-import type { Cluster } from "../../application/cluster";
-import { TIMEOUT_MS } from "../../core/client/timing";
-import { PROFILE_A } from "../../core/limits";
-import { CLIENT_ID, RECEIVER_AT } from "../../core/wire/frame";
-import { Plant } from "./plant";
+import type { Cluster } from "../../application/cluster.ts";
+import { TIMEOUT_MS } from "../../core/client/timing.ts";
+import { PROFILE_A } from "../../core/limits.ts";
+import { CLIENT_ID, RECEIVER_AT } from "../../core/wire/frame.ts";
+import { Plant } from "./plant.ts";
 
 const EPHEMERAL = { ephemeral: true };
 

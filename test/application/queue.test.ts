@@ -1,11 +1,11 @@
 /** Queues on a bad day: bad items, crashes, outages, a full store, and boards that act at the same moment. */
 import assert from "node:assert/strict";
-import { type Item, Queue } from "../../application/recipes/all";
-import { PROFILE_A } from "../../core/limits";
-import { LoneMember } from "../../scripts/measure/scans";
-import { Random } from "../../sim/random";
-import { cases } from "../cases";
-import { ClientStation, elected, isDrained, keysOf, losingAnswers, Plant, type Station } from "./plant";
+import { type Item, Queue } from "../../application/recipes/all.ts";
+import { PROFILE_A } from "../../core/limits.ts";
+import { LoneMember } from "../../scripts/measure/scans.ts";
+import { Random } from "../../sim/random.ts";
+import { cases } from "../cases.ts";
+import { ClientStation, elected, isDrained, keysOf, losingAnswers, Plant, type Station } from "./plant.ts";
 
 async function filled(values: string, count = 3) {
 	const all = await elected(count);

@@ -1,7 +1,7 @@
 /** `list`, `ready`, and the module "balsa/recipes", with every datagram in the test's hand. */
 import assert from "node:assert/strict";
-import { add, Queue, share, update } from "../../application/recipes/all";
-import { elected, losingAnswers } from "./plant";
+import { add, Queue, share, update } from "../../application/recipes/all.ts";
+import { elected, losingAnswers } from "./plant.ts";
 
 describe("list", () => {
 	it("gives the keys of a prefix in their order, without those of lead, while its loop reads other keys", async () => {

@@ -1,12 +1,12 @@
 /** The rules of application/record/record.ts. test/site has the record under random faults. */
 import assert from "node:assert/strict";
-import type { LeadOptions } from "../../application/job/campaign";
-import { ownProblems } from "../../application/problems/own";
-import { outputRecord, share } from "../../application/recipes/all";
-import { recordOf, recordText } from "../../application/record/value";
-import { fill } from "../release/site";
-import { withPins } from "./pins";
-import { type Datagram, elected, type Station } from "./plant";
+import type { LeadOptions } from "../../application/job/campaign.ts";
+import { ownProblems } from "../../application/problems/own.ts";
+import { outputRecord, share } from "../../application/recipes/all.ts";
+import { recordOf, recordText } from "../../application/record/value.ts";
+import { fill } from "../release/site.ts";
+import { withPins } from "./pins.ts";
+import { type Datagram, elected, type Station } from "./plant.ts";
 
 const [PIN, KEY] = [4, "pump/record"];
 const LONE = { allowManyHoldersAfterMs: 3000 };

@@ -1,10 +1,10 @@
 /** A renewal uses the time until its deadline, and costs nothing more while all is well or no leader answers. */
 import assert from "node:assert/strict";
-import { Lease } from "../../application/job/lease";
-import type { Runtime } from "../../application/runtime/runtime";
-import { OPERATION_GET, OPERATION_KEEP_ALIVE } from "../../core/wire/client-messages";
-import { CLIENT_ID, SENDER_AT } from "../../core/wire/frame";
-import { ClientStation, type Datagram, elected, Plant } from "./plant";
+import { Lease } from "../../application/job/lease.ts";
+import type { Runtime } from "../../application/runtime/runtime.ts";
+import { OPERATION_GET, OPERATION_KEEP_ALIVE } from "../../core/wire/client-messages.ts";
+import { CLIENT_ID, SENDER_AT } from "../../core/wire/frame.ts";
+import { ClientStation, type Datagram, elected, Plant } from "./plant.ts";
 
 const isRequest = ({ bytes }: Datagram) => bytes[SENDER_AT] === CLIENT_ID;
 const leaseOf = ({ activities }: Runtime) => activities.find((one) => one instanceof Lease) as Lease;

@@ -1,12 +1,12 @@
 /** A board keeps its power while another one takes its id. */
 import assert from "node:assert/strict";
-import { ownProblems } from "../../application/problems/own";
-import { lookForProblems } from "../../application/problems/reporter";
-import { alarm, problems } from "../../application/recipes/all";
-import { Configuration, ROLE_LEARNER, ROLE_VOTER } from "../../core/configuration";
-import { formatNode, joiningConfiguration } from "../../core/replica/format";
-import { SAFE, site } from "./fair-site";
-import { PORT, Station } from "./plant";
+import { ownProblems } from "../../application/problems/own.ts";
+import { lookForProblems } from "../../application/problems/reporter.ts";
+import { alarm, problems } from "../../application/recipes/all.ts";
+import { Configuration, ROLE_LEARNER, ROLE_VOTER } from "../../core/configuration.ts";
+import { formatNode, joiningConfiguration } from "../../core/replica/format.ts";
+import { SAFE, site } from "./fair-site.ts";
+import { PORT, Station } from "./plant.ts";
 
 async function replacing() {
 	const chargers = await site({ safe: SAFE });

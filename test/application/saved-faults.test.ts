@@ -1,9 +1,9 @@
 /** Which faults an image finds in the settings. */
 import assert from "node:assert/strict";
-import { checksumOf } from "../../application/job/fault-setting";
-import { SavedFaults } from "../../application/job/saved-faults";
-import type { Runtime } from "../../application/runtime/runtime";
-import { FIRMWARE_RUNNING } from "../../core/ports";
+import { checksumOf } from "../../application/job/fault-setting.ts";
+import { SavedFaults } from "../../application/job/saved-faults.ts";
+import type { Runtime } from "../../application/runtime/runtime.ts";
+import { FIRMWARE_RUNNING } from "../../core/ports.ts";
 
 const PUMP = Object.freeze({ name: Uint8Array.of(1), isExclusive: true });
 

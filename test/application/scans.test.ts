@@ -1,10 +1,10 @@
 /** What `list`, queues and `lastKnown` read of the flash, and that their shortcuts miss no key. */
 import assert from "node:assert/strict";
-import { lastKnown, Queue } from "../../application/recipes/all";
-import { isHidden, mayBeHidden } from "../../core/client/keys";
-import { PROFILE_A, PROFILE_F } from "../../core/limits";
-import { LoneMember, measureScans } from "../../scripts/measure/scans";
-import { Random } from "../../sim/random";
+import { lastKnown, Queue } from "../../application/recipes/all.ts";
+import { isHidden, mayBeHidden } from "../../core/client/keys.ts";
+import { PROFILE_A, PROFILE_F } from "../../core/limits.ts";
+import { LoneMember, measureScans } from "../../scripts/measure/scans.ts";
+import { Random } from "../../sim/random.ts";
 
 describe("scans of a member's copy", () => {
 	it("read little flash with a queue of 9,000 items, and after their deletion", async () => {

@@ -1,7 +1,7 @@
 /** How a board counts the silence of a member across the leaders. */
 import assert from "node:assert/strict";
-import { type Silences, timeSilences } from "../../application/problems/silences";
-import { MEMBER_KNOWN, MEMBER_SILENT, MEMBER_UNHEARD, MEMBER_UNSURE, SILENT_MS } from "../../core/wire/problems";
+import { type Silences, timeSilences } from "../../application/problems/silences.ts";
+import { MEMBER_KNOWN, MEMBER_SILENT, MEMBER_UNHEARD, MEMBER_UNSURE, SILENT_MS } from "../../core/wire/problems.ts";
 
 function hear(states: number[], nowMs: number, known?: Silences) {
 	const answer = Uint8Array.from(states.flatMap((state, at) => [1 + at, state, 0, 0]));

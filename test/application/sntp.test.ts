@@ -1,6 +1,6 @@
 /** The SNTP client against answers that are written by the layout of RFC 4330 §4. */
 import assert from "node:assert/strict";
-import { Sntp } from "../../application/time/sntp";
+import { Sntp } from "../../application/time/sntp.ts";
 
 /** @returns what the client makes of an answer with this head and this transmit timestamp, or "" */
 function answered(head: string, transmit: string, { echoes = true, afterMs = 50 } = {}): string {

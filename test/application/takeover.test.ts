@@ -1,14 +1,14 @@
 /** How soon the job of a dead board moves: exact leases, and a Raft leader that holds no job. */
 import assert from "node:assert/strict";
-import type { LeadOptions } from "../../application/job/campaign";
-import { CHECKPOINT } from "../../core/command";
-import { Configuration } from "../../core/configuration";
-import { NO_CALL } from "../../core/raft/data/proposals";
-import { CANDIDATE, LEADER, PRE_CANDIDATE } from "../../core/raft/data/role";
-import { LOG_FULL } from "../../core/reasons";
-import { OPERATION_TRANSFER } from "../../core/wire/client-messages";
-import { withPins } from "./pins";
-import { elected, type Plant, type Station } from "./plant";
+import type { LeadOptions } from "../../application/job/campaign.ts";
+import { CHECKPOINT } from "../../core/command.ts";
+import { Configuration } from "../../core/configuration.ts";
+import { NO_CALL } from "../../core/raft/data/proposals.ts";
+import { CANDIDATE, LEADER, PRE_CANDIDATE } from "../../core/raft/data/role.ts";
+import { LOG_FULL } from "../../core/reasons.ts";
+import { OPERATION_TRANSFER } from "../../core/wire/client-messages.ts";
+import { withPins } from "./pins.ts";
+import { elected, type Plant, type Station } from "./plant.ts";
 
 const EXACT = { seconds: 3 };
 

@@ -1,8 +1,8 @@
 /** What counts as a failed try of an item, and which board gets the next try when. */
 import assert from "node:assert/strict";
-import { type Item, Queue } from "../../application/recipes/all";
-import { PROFILE_A } from "../../core/limits";
-import { elected, isDrained, keysOf, Plant, type Station } from "./plant";
+import { type Item, Queue } from "../../application/recipes/all.ts";
+import { PROFILE_A } from "../../core/limits.ts";
+import { elected, isDrained, keysOf, Plant, type Station } from "./plant.ts";
 
 /** @returns the stations with the Raft leader first, whose claims arrive before those of the others */
 async function filled(values: string, count = 3, options = {}) {

@@ -1,8 +1,8 @@
 /** Local time, with the C library as the oracle: GNU `date` reads the same `TZ` strings. */
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { Zone } from "../../application/time/zone";
-import { Random } from "../../sim/random";
+import { Zone } from "../../application/time/zone.ts";
+import { Random } from "../../sim/random.ts";
 
 const ZONES = {
 	Berlin: "CET-1CEST,M3.5.0,M10.5.0/3",

@@ -1,11 +1,11 @@
 /** Five boards keep contact when addresses change, or only seem to. */
 import assert from "node:assert/strict";
-import { MEMBERS } from "../../host/emulator/local-cluster";
-import type { Boards } from "../../scripts/harness/boards/boards";
-import { Flooder } from "../../scripts/harness/boards/flooder";
-import { recordDatagrams } from "../../scripts/harness/boards/recorded";
-import type { Writers } from "../../scripts/harness/boards/writers";
-import { LEADER_MS, withWriters } from "./with-writers";
+import { MEMBERS } from "../../host/emulator/local-cluster.ts";
+import type { Boards } from "../../scripts/harness/boards/boards.ts";
+import { Flooder } from "../../scripts/harness/boards/flooder.ts";
+import { recordDatagrams } from "../../scripts/harness/boards/recorded.ts";
+import type { Writers } from "../../scripts/harness/boards/writers.ts";
+import { LEADER_MS, withWriters } from "./with-writers.ts";
 
 const RECORD_MS = 2000;
 const REPLAYED = 100_000;

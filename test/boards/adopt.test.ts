@@ -3,12 +3,12 @@ import assert from "node:assert/strict";
 import { existsSync, mkdtempSync, readdirSync, readFileSync, readlinkSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { SerialPort } from "../../host/cli/boards/adopt/serial-port";
-import { pause } from "../../host/emulator/expect";
-import { readState, statePath } from "../../host/emulator/state";
-import { consolePath } from "../../host/emulator/terminal";
-import { commandsIn } from "../docs/commands";
-import { membersIn, Program } from "./program";
+import { SerialPort } from "../../host/cli/boards/adopt/serial-port.ts";
+import { pause } from "../../host/emulator/expect.ts";
+import { readState, statePath } from "../../host/emulator/state.ts";
+import { consolePath } from "../../host/emulator/terminal.ts";
+import { commandsIn } from "../docs/commands.ts";
+import { membersIn, Program } from "./program.ts";
 
 const GUARDED = { NODE_OPTIONS: `--import=${new URL("loopback-only.mjs", import.meta.url)}` };
 const LEAK = /would leave the computer/;
@@ -28,7 +28,7 @@ describe("balsa adopt on blank emulated boards", () => {
 
 	function start(...words: string[]): Program {
 		const options = ["--folder", folder, "--app", "examples/pump/main.js", ...words];
-		return new Program(process.execPath, ["--import", "tsx", "scripts/start/start.ts", ...options], GUARDED);
+		return new Program(process.execPath, ["scripts/start/start.ts", ...options], GUARDED);
 	}
 
 	async function stop(): Promise<void> {

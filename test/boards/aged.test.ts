@@ -1,14 +1,14 @@
 /** Five boards with the engine that an ESP32 has, on flash that has aged. */
 import assert from "node:assert/strict";
-import { PROFILE_F, PROFILE_F_PARTITION_BYTES, PROFILE_M } from "../../core/limits";
-import { DONE, reasonName } from "../../core/reasons";
-import { buildFirmware, buildProgress } from "../../host/build/board-firmware";
-import type { BoardProfile } from "../../host/build/board-options";
-import { MEMBERS } from "../../host/emulator/local-cluster";
-import type { BalsaClient } from "../../platform/node/client/client";
-import { PARTITION_BYTES } from "../../platform/node/drivers/flash";
-import { Aging } from "../../scripts/harness/boards/aging";
-import { Boards } from "../../scripts/harness/boards/boards";
+import { PROFILE_F, PROFILE_F_PARTITION_BYTES, PROFILE_M } from "../../core/limits.ts";
+import { DONE, reasonName } from "../../core/reasons.ts";
+import { buildFirmware, buildProgress } from "../../host/build/board-firmware.ts";
+import type { BoardProfile } from "../../host/build/board-options.ts";
+import { MEMBERS } from "../../host/emulator/local-cluster.ts";
+import type { BalsaClient } from "../../platform/node/client/client.ts";
+import { PARTITION_BYTES } from "../../platform/node/drivers/flash.ts";
+import { Aging } from "../../scripts/harness/boards/aging.ts";
+import { Boards } from "../../scripts/harness/boards/boards.ts";
 
 /** Five boots and an election on a busy host. */
 const PATIENCE_MS = 60_000;

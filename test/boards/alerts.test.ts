@@ -7,12 +7,12 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
-import { sealUrl, URLS } from "../../application/alerts/records";
-import { main } from "../../host/cli/main";
-import { statePath } from "../../host/emulator/state";
-import { NODE_CIPHER } from "../../platform/node/drivers/cipher";
-import { commandsIn } from "../docs/commands";
-import { Program } from "./program";
+import { sealUrl, URLS } from "../../application/alerts/records.ts";
+import { main } from "../../host/cli/main.ts";
+import { statePath } from "../../host/emulator/state.ts";
+import { NODE_CIPHER } from "../../platform/node/drivers/cipher.ts";
+import { commandsIn } from "../docs/commands.ts";
+import { Program } from "./program.ts";
 
 const TOPIC = "secret-topic";
 const PROGRAM = `
@@ -49,7 +49,7 @@ describe("alerts from emulated boards", () => {
 		writeFileSync(join(folder, "main.js"), PROGRAM);
 		await once(server.listen(0, "127.0.0.1"), "listening");
 		const options = ["--folder", join(folder, "cluster"), "--app", join(folder, "main.js")];
-		launcher = new Program(process.execPath, ["--import=tsx", "scripts/start/start.ts", ...options]);
+		launcher = new Program(process.execPath, ["scripts/start/start.ts", ...options]);
 		process.env["BALSA_STATE"] = statePath(join(folder, "cluster"));
 		await launcher.until(() => /^Ready after/m.test(launcher.output) || launcher.child.exitCode !== null);
 		assert.equal(launcher.child.exitCode, null, launcher.output);

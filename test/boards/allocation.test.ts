@@ -1,6 +1,6 @@
 /** Five real boards at work allocate nothing: a thousand entries here, ten thousand by `npm run check -- allocation`. */
-import { expectNothingAllocated } from "../../scripts/harness/allocation";
-import { withBoards } from "../../scripts/harness/boards/boards";
+import { expectNothingAllocated } from "../../scripts/harness/allocation.ts";
+import { withBoards } from "../../scripts/harness/boards/boards.ts";
 
 describe("boards", () => {
 	it("allocate nothing for an entry, a read or a message in steady state", () =>

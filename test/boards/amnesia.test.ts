@@ -3,11 +3,11 @@ import assert from "node:assert/strict";
 import { closeSync, mkdtempSync, openSync, rmSync, writeSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { LOG_SECTOR, SUPERBLOCK_SECTORS } from "../../core/journal/medium/layout";
-import { waitFor } from "../../host/emulator/expect";
-import { startLocalCluster } from "../../host/emulator/local-cluster";
-import { SECTOR_BYTES } from "../../platform/node/drivers/flash";
-import { firmware } from "../../scripts/harness/boards/boards";
+import { LOG_SECTOR, SUPERBLOCK_SECTORS } from "../../core/journal/medium/layout.ts";
+import { waitFor } from "../../host/emulator/expect.ts";
+import { startLocalCluster } from "../../host/emulator/local-cluster.ts";
+import { SECTOR_BYTES } from "../../platform/node/drivers/flash.ts";
+import { firmware } from "../../scripts/harness/boards/boards.ts";
 
 const PATIENCE_MS = 120_000;
 

@@ -1,7 +1,7 @@
 /** An attacker without the key against five boards, briefly for each kind of datagram; `npm run check -- attack` judges the throughput. */
 import assert from "node:assert/strict";
-import { withBoards } from "../../scripts/harness/boards/boards";
-import { attack } from "../../scripts/verify/attack";
+import { withBoards } from "../../scripts/harness/boards/boards.ts";
+import { attack } from "../../scripts/verify/attack.ts";
 
 describe("boards with a key", () => {
 	it("obey no datagram of an attacker, and serve all the while", async () => {

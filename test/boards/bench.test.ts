@@ -1,9 +1,9 @@
 /** `npm run bench -- --cluster` with real boards, processes and etcd, too briefly for its figures to mean anything. */
 import assert from "node:assert/strict";
-import { startBoards, startProcesses } from "../../scripts/measure/cluster/balsa-subjects";
-import { compareClusters } from "../../scripts/measure/cluster/compare";
-import { startEtcd } from "../../scripts/measure/cluster/etcd-subject";
-import { compareWaits } from "../../scripts/measure/cluster/waits";
+import { startBoards, startProcesses } from "../../scripts/measure/cluster/balsa-subjects.ts";
+import { compareClusters } from "../../scripts/measure/cluster/compare.ts";
+import { startEtcd } from "../../scripts/measure/cluster/etcd-subject.ts";
+import { compareWaits } from "../../scripts/measure/cluster/waits.ts";
 
 describe("the benchmark of clusters", () => {
 	it("gets every call done, with and without windows, and after the leader's death", async () => {

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { ROOT } from "../../host/paths";
+import { ROOT } from "../../host/paths.ts";
 
 /** @returns a function that gives the lines of the page's first block of code with a text */
 export function blocksOf(page: string): (text: string) => string[] {

@@ -1,8 +1,8 @@
 /** The bounds of a boot and of a turn, in instructions of an ESP32's images. `npm run bench -- --bounds` has all cases. */
 import assert from "node:assert/strict";
-import { CORTEX_M, RISCV } from "../../host/build/toolchain/processors";
-import { buildBounds, type Counter, countBounds } from "../../scripts/measure/bounds";
-import { WORST_CASES, type WorstCase } from "../../sim/bench/aging";
+import { CORTEX_M, RISCV } from "../../host/build/toolchain/processors.ts";
+import { buildBounds, type Counter, countBounds } from "../../scripts/measure/bounds.ts";
+import { WORST_CASES, type WorstCase } from "../../sim/bench/aging.ts";
 
 const MILLION = 1_000_000;
 const CASES = {

@@ -1,7 +1,7 @@
 /** A few power cuts under load; `npm run check -- chaos` makes fifty or more. */
 import assert from "node:assert/strict";
-import { withBoards } from "../../scripts/harness/boards/boards";
-import { chaos } from "../../scripts/verify/chaos";
+import { withBoards } from "../../scripts/harness/boards/boards.ts";
+import { chaos } from "../../scripts/verify/chaos.ts";
 
 const ROUNDS = 6;
 

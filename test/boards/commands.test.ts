@@ -2,13 +2,13 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { type Place, placesOf } from "../../host/cli/completion";
-import { program } from "../../host/cli/main";
-import { PROCESS_INPUT } from "../../host/terminal/input";
-import { PROCESS_OUTPUT } from "../../host/terminal/output";
-import { Boards } from "../../scripts/harness/boards/boards";
-import { LATER, typedLines } from "../core/store/command-samples";
-import { chaptersOf, Terminal } from "./transcript";
+import { type Place, placesOf } from "../../host/cli/completion.ts";
+import { program } from "../../host/cli/main.ts";
+import { PROCESS_INPUT } from "../../host/terminal/input.ts";
+import { PROCESS_OUTPUT } from "../../host/terminal/output.ts";
+import { Boards } from "../../scripts/harness/boards/boards.ts";
+import { LATER, typedLines } from "../core/store/command-samples.ts";
+import { chaptersOf, Terminal } from "./transcript.ts";
 
 const CHAPTERS = chaptersOf(readFileSync(join(import.meta.dirname, "commands.txt"), "utf8"));
 /** They do the same for every command, so it is enough to use them once. */

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { existsSync, readlinkSync } from "node:fs";
 import { basename, join } from "node:path";
-import { ROOT } from "../../host/paths";
-import { membersIn, Program } from "./program";
+import { ROOT } from "../../host/paths.ts";
+import { membersIn, Program } from "./program.ts";
 
 /** @returns the name of a process's program, or "" when the process has ended since it was listed */
 function programOf(pid: number): string {
@@ -18,7 +18,7 @@ describe("npm run check -- demo", () => {
 	let program: Program;
 	let folder: string;
 	beforeEach(() => {
-		program = new Program(process.execPath, ["--import", "tsx", "scripts/verify/demo.ts", "--small"]);
+		program = new Program(process.execPath, ["scripts/verify/demo.ts", "--small"]);
 		folder = join(ROOT, "build", "demo", String(program.child.pid));
 	});
 	afterEach(async () => {

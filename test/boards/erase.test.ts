@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { buildBoard } from "../../host/build/emulated/build";
-import { EmulatedBoard } from "../../host/build/emulated/emulator";
+import { buildBoard } from "../../host/build/emulated/build.ts";
+import { EmulatedBoard } from "../../host/build/emulated/emulator.ts";
 
 describe("the watchdog of the emulated board", () => {
 	it("lets a node erase its whole flash, which takes twice its time", async () => {

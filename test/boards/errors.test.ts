@@ -2,12 +2,12 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { PROFILE_M } from "../../core/limits";
-import * as reasons from "../../core/reasons";
-import { explanationOf } from "../../host/terminal/exit";
-import type { BalsaClient } from "../../platform/node/client/client";
-import { Boards } from "../../scripts/harness/boards/boards";
-import { chaptersOf, Terminal } from "./transcript";
+import { PROFILE_M } from "../../core/limits.ts";
+import * as reasons from "../../core/reasons.ts";
+import { explanationOf } from "../../host/terminal/exit.ts";
+import type { BalsaClient } from "../../platform/node/client/client.ts";
+import { Boards } from "../../scripts/harness/boards/boards.ts";
+import { chaptersOf, Terminal } from "./transcript.ts";
 
 const CHAPTERS = chaptersOf(readFileSync(join(import.meta.dirname, "errors.txt"), "utf8"));
 /** Slower than any command of a client, and faster than an election. */

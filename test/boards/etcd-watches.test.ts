@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { describeEtcdctl } from "../host/gateway/etcdctl";
-import { Running } from "../host/gateway/running";
-import { Both } from "./both";
+import { describeEtcdctl } from "../host/gateway/etcdctl.ts";
+import { Running } from "../host/gateway/running.ts";
+import { Both } from "./both.ts";
 
 describeEtcdctl("etcdctl watch prints the same for the gateway as for etcd", () => {
 	let both: Both;

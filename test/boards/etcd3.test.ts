@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Etcd3 } from "etcd3";
-import { describeEtcdctl } from "../host/gateway/etcdctl";
-import { Both } from "./both";
+import { describeEtcdctl } from "../host/gateway/etcdctl.ts";
+import { Both } from "./both.ts";
 
 /** Does what the examples of the package do. @returns what they find */
 async function examples(address: string): Promise<object> {

@@ -1,7 +1,7 @@
 /** The main job, once: the only test with five boards that `npm test` runs without `--all`. */
 import assert from "node:assert/strict";
-import { reasonName } from "../../core/reasons";
-import { withBoards } from "../../scripts/harness/boards/boards";
+import { reasonName } from "../../core/reasons.ts";
+import { withBoards } from "../../scripts/harness/boards/boards.ts";
 
 describe("five boards with a key", () => {
 	it("keep a write when their leader loses power, and take the next one", () =>

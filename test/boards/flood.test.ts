@@ -1,8 +1,8 @@
 /** Floods of datagrams that boards must drop, one second for each kind; `npm run check -- flood` judges the throughput. */
 import assert from "node:assert/strict";
-import { withBoards } from "../../scripts/harness/boards/boards";
-import { FLOOD_KINDS } from "../../scripts/harness/boards/junk";
-import { measureFlood } from "../../scripts/measure/flood";
+import { withBoards } from "../../scripts/harness/boards/boards.ts";
+import { FLOOD_KINDS } from "../../scripts/harness/boards/junk.ts";
+import { measureFlood } from "../../scripts/measure/flood.ts";
 
 const PER_SECOND = 2000;
 

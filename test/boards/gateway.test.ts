@@ -2,13 +2,13 @@
 
 import assert from "node:assert/strict";
 import { join } from "node:path";
-import { MEMBERS } from "../../host/emulator/local-cluster";
-import type { Gateway } from "../../host/gateway/gateway";
-import { Boards, ELECTION_TIMEOUT_MS } from "../../scripts/harness/boards/boards";
-import { balsa } from "../../scripts/harness/boards/command";
-import { openGateway } from "../../scripts/harness/boards/gateway";
-import { describeEtcdctl, etcdctl } from "../host/gateway/etcdctl";
-import { Running } from "../host/gateway/running";
+import { MEMBERS } from "../../host/emulator/local-cluster.ts";
+import type { Gateway } from "../../host/gateway/gateway.ts";
+import { Boards, ELECTION_TIMEOUT_MS } from "../../scripts/harness/boards/boards.ts";
+import { balsa } from "../../scripts/harness/boards/command.ts";
+import { openGateway } from "../../scripts/harness/boards/gateway.ts";
+import { describeEtcdctl, etcdctl } from "../host/gateway/etcdctl.ts";
+import { Running } from "../host/gateway/running.ts";
 
 const LEADER_MS = 10 * ELECTION_TIMEOUT_MS;
 

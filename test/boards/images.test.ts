@@ -4,10 +4,10 @@ import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type Memory, measureMemory } from "../../host/build/chip/memory";
-import { targetIn } from "../../host/build/project";
-import { BUILD, ROOT, VERSION } from "../../host/paths";
-import { addTools, BALSA, installPackage, PROJECTS, writeProject } from "../../scripts/build/package/projects";
+import { type Memory, measureMemory } from "../../host/build/chip/memory.ts";
+import { targetIn } from "../../host/build/project.ts";
+import { BUILD, ROOT, VERSION } from "../../host/paths.ts";
+import { addTools, BALSA, installPackage, PROJECTS, writeProject } from "../../scripts/build/package/projects.ts";
 
 const MORE_ON_C6_BYTES = 43_776;
 /** Their programs are those of other projects, at most in another language. */

@@ -16,10 +16,10 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { BUILD, ROOT, VERSION } from "../../host/paths";
-import { pathWithoutLinux } from "../../scripts/verify/test/other-system";
-import { blocksOf, pumpsIn } from "./blocks";
-import { membersIn, Program } from "./program";
+import { BUILD, ROOT, VERSION } from "../../host/paths.ts";
+import { pathWithoutLinux } from "../../scripts/verify/test/other-system.ts";
+import { blocksOf, pumpsIn } from "./blocks.ts";
+import { membersIn, Program } from "./program.ts";
 
 /** What a Moddable project includes: the manifests, and the folders that they name. */
 const MODDABLE = [

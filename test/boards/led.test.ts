@@ -3,12 +3,12 @@ import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { PROFILE_S } from "../../core/limits";
-import { buildBoard } from "../../host/build/emulated/build";
-import { CLIENT_MEMORY } from "../../host/build/toolchain/memory";
-import type { Cluster } from "../../host/emulator/cluster";
-import { waitFor } from "../../host/emulator/expect";
-import { startLocalCluster } from "../../host/emulator/local-cluster";
+import { PROFILE_S } from "../../core/limits.ts";
+import { buildBoard } from "../../host/build/emulated/build.ts";
+import { CLIENT_MEMORY } from "../../host/build/toolchain/memory.ts";
+import type { Cluster } from "../../host/emulator/cluster.ts";
+import { waitFor } from "../../host/emulator/expect.ts";
+import { startLocalCluster } from "../../host/emulator/local-cluster.ts";
 
 const LIMIT_MS = 180_000;
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { MEMBERS } from "../../host/emulator/local-cluster";
-import { balsa } from "../../scripts/harness/boards/command";
-import { LEADER_MS, WRITES_OF_A_LOG, withWriters } from "./with-writers";
+import { MEMBERS } from "../../host/emulator/local-cluster.ts";
+import { balsa } from "../../scripts/harness/boards/command.ts";
+import { LEADER_MS, WRITES_OF_A_LOG, withWriters } from "./with-writers.ts";
 
 const TIMES_TOO_LATE = 5;
 

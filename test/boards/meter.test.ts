@@ -1,7 +1,7 @@
 /** A program that counts pulses, in XS with the pools of an ESP32-C3. */
 import assert from "node:assert/strict";
 import { join } from "node:path";
-import { measureMemory } from "../../host/build/chip/memory";
+import { measureMemory } from "../../host/build/chip/memory.ts";
 
 describe("a pulse counter in XS", () => {
 	it("fits the pools of a C3 for ten minutes, in constant memory", async () => {

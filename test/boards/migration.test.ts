@@ -3,14 +3,14 @@ import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { Cluster } from "../../host/emulator/cluster";
-import { waitFor } from "../../host/emulator/expect";
-import { startLocalCluster } from "../../host/emulator/local-cluster";
-import { BalsaClient } from "../../platform/node/client/client";
-import { firmware } from "../../scripts/harness/boards/boards";
-import { commandsIn } from "../docs/commands";
-import { runCommand } from "../host/cli/in-process";
-import { assertGoesOn, unpack } from "../migration/old-clusters";
+import type { Cluster } from "../../host/emulator/cluster.ts";
+import { waitFor } from "../../host/emulator/expect.ts";
+import { startLocalCluster } from "../../host/emulator/local-cluster.ts";
+import { BalsaClient } from "../../platform/node/client/client.ts";
+import { firmware } from "../../scripts/harness/boards/boards.ts";
+import { commandsIn } from "../docs/commands.ts";
+import { runCommand } from "../host/cli/in-process.ts";
+import { assertGoesOn, unpack } from "../migration/old-clusters.ts";
 
 describe("five boards of de8e51d", () => {
 	const folder = mkdtempSync(join(tmpdir(), "bm-"));

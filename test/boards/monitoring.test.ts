@@ -2,18 +2,18 @@
 import assert from "node:assert/strict";
 import { createSocket } from "node:dgram";
 import { join } from "node:path";
-import { PROFILE_M } from "../../core/limits";
-import { storeMemoryOf } from "../../host/build/board-firmware";
-import { SLOT_BYTES } from "../../host/build/toolchain/memory";
-import { pause, waitFor } from "../../host/emulator/expect";
-import { execute } from "../../host/emulator/machine-protocol";
-import type { Gateway } from "../../host/gateway/gateway";
-import { Boards } from "../../scripts/harness/boards/boards";
-import { balsa } from "../../scripts/harness/boards/command";
-import { openGateway } from "../../scripts/harness/boards/gateway";
-import { Watchers } from "../../scripts/harness/boards/watchers";
-import { Writers } from "../../scripts/harness/boards/writers";
-import { ALERTS, startPrometheus } from "./prometheus";
+import { PROFILE_M } from "../../core/limits.ts";
+import { storeMemoryOf } from "../../host/build/board-firmware.ts";
+import { SLOT_BYTES } from "../../host/build/toolchain/memory.ts";
+import { pause, waitFor } from "../../host/emulator/expect.ts";
+import { execute } from "../../host/emulator/machine-protocol.ts";
+import type { Gateway } from "../../host/gateway/gateway.ts";
+import { Boards } from "../../scripts/harness/boards/boards.ts";
+import { balsa } from "../../scripts/harness/boards/command.ts";
+import { openGateway } from "../../scripts/harness/boards/gateway.ts";
+import { Watchers } from "../../scripts/harness/boards/watchers.ts";
+import { Writers } from "../../scripts/harness/boards/writers.ts";
+import { ALERTS, startPrometheus } from "./prometheus.ts";
 
 const LIMIT_MS = 120_000;
 /** Five equal boards cannot change these metrics in some minutes. The tests in test/host/gateway do. */

@@ -5,12 +5,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import axe from "axe-core";
 import type { Browser } from "playwright-core";
-import { main } from "../../host/cli/main";
-import { statePath } from "../../host/emulator/state";
-import { BUILD } from "../../host/paths";
-import { launch, newPage, visit } from "../../scripts/harness/browser";
-import { describeInBrowser, PHONE } from "../host/page/panes";
-import { Program } from "./program";
+import { main } from "../../host/cli/main.ts";
+import { statePath } from "../../host/emulator/state.ts";
+import { BUILD } from "../../host/paths.ts";
+import { launch, newPage, visit } from "../../scripts/harness/browser.ts";
+import { describeInBrowser, PHONE } from "../host/page/panes.ts";
+import { Program } from "./program.ts";
 
 const PATIENCE_MS = 150_000;
 const WITH_BUTTON = `import { onPress } from "balsa/recipes";
@@ -40,7 +40,7 @@ describeInBrowser("the sump on emulated boards", () => {
 		writeFileSync(join(folder, "entities.json"), JSON.stringify(entities));
 		copyFileSync("examples/sump/manifest.json", join(folder, "manifest.json"));
 		const options = ["--folder", join(folder, "cluster"), "--app", join(folder, "main.js")];
-		launcher = new Program(process.execPath, ["--import=tsx", "scripts/start/start.ts", ...options]);
+		launcher = new Program(process.execPath, ["scripts/start/start.ts", ...options]);
 		await launcher.until(() => /^Ready after/m.test(launcher.output) || launcher.child.exitCode !== null);
 		assert.equal(launcher.child.exitCode, null, launcher.output);
 		process.env["BALSA_STATE"] = statePath(join(folder, "cluster"));

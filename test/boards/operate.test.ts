@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { Boards } from "../../scripts/harness/boards/boards";
-import { page } from "../docs/references";
-import { chaptersOf, Terminal } from "./transcript";
+import { Boards } from "../../scripts/harness/boards/boards.ts";
+import { page } from "../docs/references.ts";
+import { chaptersOf, Terminal } from "./transcript.ts";
 
 const CHAPTERS = chaptersOf(readFileSync(join(import.meta.dirname, "operate.txt"), "utf8"));
 

@@ -3,9 +3,9 @@ import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { HIGHEST_LEVEL } from "../../core/level";
-import { statePath } from "../../host/emulator/state";
-import { Program } from "./program";
+import { HIGHEST_LEVEL } from "../../core/level.ts";
+import { statePath } from "../../host/emulator/state.ts";
+import { Program } from "./program.ts";
 
 /** With `seconds: 3`, the deadline comes two seconds or more before the board's watchdog. */
 const PROGRAM = `
@@ -75,7 +75,7 @@ describe("the outputs of a job on emulated boards", () => {
 		folder = mkdtempSync(join(tmpdir(), "bo-"));
 		writeFileSync(join(folder, "main.js"), PROGRAM);
 		const words = ["scripts/start/start.ts", "--folder", folder, "--app", join(folder, "main.js")];
-		launcher = new Program(process.execPath, ["--import", "tsx", ...words]);
+		launcher = new Program(process.execPath, [...words]);
 		await launcher.until(() => /^Ready after/m.test(launcher.output) || launcher.child.exitCode !== null);
 		assert.equal(launcher.child.exitCode, null, launcher.output);
 	});

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { PROFILE_M } from "../../core/limits";
-import { MEMBERS } from "../../host/emulator/local-cluster";
-import { balsa } from "../../scripts/harness/boards/command";
-import { LEADER_MS, WRITES_OF_A_LOG, withWriters } from "./with-writers";
+import { PROFILE_M } from "../../core/limits.ts";
+import { MEMBERS } from "../../host/emulator/local-cluster.ts";
+import { balsa } from "../../scripts/harness/boards/command.ts";
+import { LEADER_MS, WRITES_OF_A_LOG, withWriters } from "./with-writers.ts";
 
 /** An IPv4 packet with a datagram of 572 bytes. */
 const PATH_BYTES = 600;

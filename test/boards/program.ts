@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { readdirSync, readFileSync } from "node:fs";
-import { ROOT } from "../../host/paths";
+import { ROOT } from "../../host/paths.ts";
 
 const POLL_MS = 50;
 const LIMIT_MS = 180_000;

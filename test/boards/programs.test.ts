@@ -3,12 +3,12 @@ import assert from "node:assert/strict";
 import { copyFileSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { main } from "../../host/cli/main";
-import { waitFor } from "../../host/emulator/expect";
-import { statePath } from "../../host/emulator/state";
-import { commandsIn } from "../docs/commands";
-import { runCommand } from "../host/cli/in-process";
-import { Program } from "./program";
+import { main } from "../../host/cli/main.ts";
+import { waitFor } from "../../host/emulator/expect.ts";
+import { statePath } from "../../host/emulator/state.ts";
+import { commandsIn } from "../docs/commands.ts";
+import { runCommand } from "../host/cli/in-process.ts";
+import { Program } from "./program.ts";
 
 const PATIENCE_MS = 60_000;
 const IO = ["./node_modules/balsa/manifest-io.json"];
@@ -58,7 +58,7 @@ describe("the examples on emulated boards", () => {
 
 	function launch(...words: string[]): void {
 		const cluster = join(folder, "cluster");
-		launcher = new Program(process.execPath, ["--import=tsx", "scripts/start/start.ts", "--folder", cluster, ...words]);
+		launcher = new Program(process.execPath, ["scripts/start/start.ts", "--folder", cluster, ...words]);
 		process.env["BALSA_STATE"] = statePath(cluster);
 	}
 

@@ -2,9 +2,9 @@
 import { once } from "node:events";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { ROOT } from "../../host/paths";
-import { spawnTied } from "../../host/system/tied";
-import { freePorts } from "../../scripts/harness/ports";
+import { ROOT } from "../../host/paths.ts";
+import { spawnTied } from "../../host/system/tied.ts";
+import { freePorts } from "../../scripts/harness/ports.ts";
 
 const UNPACKED = join(ROOT, "build/prometheus/usr/bin/prometheus");
 const RULES = readFileSync(join(ROOT, "ops/alerts.yml"), "utf8");

@@ -3,10 +3,10 @@ import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { statePath } from "../../host/emulator/state";
-import { ROOT } from "../../host/paths";
-import { blocksOf, pumpsIn } from "./blocks";
-import { membersIn, Program } from "./program";
+import { statePath } from "../../host/emulator/state.ts";
+import { ROOT } from "../../host/paths.ts";
+import { blocksOf, pumpsIn } from "./blocks.ts";
+import { membersIn, Program } from "./program.ts";
 
 const inReadme = blocksOf("README.md");
 const inInstall = blocksOf("docs/install.md");
@@ -33,7 +33,7 @@ describe("README.md and docs/install.md", () => {
 
 	before(async () => {
 		const words = ["scripts/start/start.ts", "--folder", folder, ...START.split(/ +/).slice(3, 5)];
-		start = new Program(process.execPath, ["--import", "tsx", ...words]);
+		start = new Program(process.execPath, [...words]);
 		programs.push(start);
 		await start.until(/^Ready after/m);
 	});

@@ -3,13 +3,13 @@ import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { BASE_LEVEL } from "../../core/level";
-import { waitFor } from "../../host/emulator/expect";
-import { MEMBERS } from "../../host/emulator/local-cluster";
-import { statePath } from "../../host/emulator/state";
-import { RELEASES } from "../stored/releases";
-import { Program } from "./program";
-import { unpack } from "./stored-folder";
+import { BASE_LEVEL } from "../../core/level.ts";
+import { waitFor } from "../../host/emulator/expect.ts";
+import { MEMBERS } from "../../host/emulator/local-cluster.ts";
+import { statePath } from "../../host/emulator/state.ts";
+import { RELEASES } from "../stored/releases.ts";
+import { Program } from "./program.ts";
+import { unpack } from "./stored-folder.ts";
 
 describe("an emulated cluster of a release", () => {
 	let folder: string;
@@ -33,7 +33,7 @@ describe("an emulated cluster of a release", () => {
 	for (const { commit } of RELEASES)
 		it(`starts with the keys that commit ${commit} has left, with all of its boards, and reaches the base level`, async () => {
 			unpack(commit, folder);
-			launcher = new Program(process.execPath, ["--import=tsx", "scripts/start/start.ts", "--folder", folder]);
+			launcher = new Program(process.execPath, ["scripts/start/start.ts", "--folder", folder]);
 			await launcher.until(() => /^Ready after/m.test(launcher.output) || launcher.child.exitCode !== null);
 			assert.equal(launcher.child.exitCode, null, launcher.output);
 			for (const id of MEMBERS) assert.match(launcher.output, new RegExp(` ${id} boots; its flash knows term`));

@@ -3,12 +3,12 @@ import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { waitFor } from "../../host/emulator/expect";
-import { MEMBERS } from "../../host/emulator/local-cluster";
-import { statePath } from "../../host/emulator/state";
-import { clusterIdText } from "../../platform/node/drivers/cluster-id";
-import { Program } from "./program";
-import { unpack } from "./stored-folder";
+import { waitFor } from "../../host/emulator/expect.ts";
+import { MEMBERS } from "../../host/emulator/local-cluster.ts";
+import { statePath } from "../../host/emulator/state.ts";
+import { clusterIdText } from "../../platform/node/drivers/cluster-id.ts";
+import { Program } from "./program.ts";
+import { unpack } from "./stored-folder.ts";
 
 const PATIENCE_MS = 120_000;
 /** The first start compiles the firmware, beside other tests. */

@@ -3,8 +3,8 @@
  * run rolling` does more rounds.
  */
 import assert from "node:assert/strict";
-import { withBoards } from "../../scripts/harness/boards/boards";
-import { rolling } from "../../scripts/verify/rolling";
+import { withBoards } from "../../scripts/harness/boards/boards.ts";
+import { rolling } from "../../scripts/verify/rolling.ts";
 
 describe("boards", () => {
 	it("are replaced, added and removed under load, and clients notice only a delay", async () => {

@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { copyFileSync } from "node:fs";
 import { join } from "node:path";
-import { waitFor } from "../../host/emulator/expect";
-import { type Boards, withBoards } from "../../scripts/harness/boards/boards";
-import { balsa } from "../../scripts/harness/boards/command";
-import { Writers } from "../../scripts/harness/boards/writers";
-import { runCommand } from "../host/cli/in-process";
+import { waitFor } from "../../host/emulator/expect.ts";
+import { type Boards, withBoards } from "../../scripts/harness/boards/boards.ts";
+import { balsa } from "../../scripts/harness/boards/command.ts";
+import { Writers } from "../../scripts/harness/boards/writers.ts";
+import { runCommand } from "../host/cli/in-process.ts";
 
 /** Runs a command while clients with the present key write. They must meet no error, and lose nothing. */
 async function underLoad(boards: Boards, name: string, ...words: string[]): Promise<void> {

@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { readState, statePath } from "../../host/emulator/state";
-import { membersIn, Program } from "./program";
+import { readState, statePath } from "../../host/emulator/state.ts";
+import { membersIn, Program } from "./program.ts";
 
 const START = ["scripts/build/run-bundled.mjs", "scripts/start/start.ts"];
 const READY = /^Ready after/m;

@@ -2,7 +2,7 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { gunzipSync } from "node:zlib";
-import { ROOT } from "../../host/paths";
+import { ROOT } from "../../host/paths.ts";
 
 const GOLDEN = join(ROOT, "test/stored/emulated");
 

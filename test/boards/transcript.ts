@@ -8,11 +8,11 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { chmodSync, mkdirSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
-import { statePath } from "../../host/emulator/state";
-import { ROOT } from "../../host/paths";
-import { clusterIdText } from "../../platform/node/drivers/cluster-id";
-import type { Boards } from "../../scripts/harness/boards/boards";
-import { freePort } from "../../scripts/harness/ports";
+import { statePath } from "../../host/emulator/state.ts";
+import { ROOT } from "../../host/paths.ts";
+import { clusterIdText } from "../../platform/node/drivers/cluster-id.ts";
+import type { Boards } from "../../scripts/harness/boards/boards.ts";
+import { freePort } from "../../scripts/harness/ports.ts";
 
 interface Typed {
 	readonly command: string;

@@ -4,15 +4,15 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Browser, Page } from "playwright-core";
-import { waitFor } from "../../host/emulator/expect";
-import { MEMBERS } from "../../host/emulator/local-cluster";
-import { statePath } from "../../host/emulator/state";
-import type { Links } from "../../host/page/server/board-links";
-import { BUILD } from "../../host/paths";
-import { launch, newPage, visit } from "../../scripts/harness/browser";
-import { runCommand } from "../host/cli/in-process";
-import { button, describeInBrowser, PHONE, see } from "../host/page/panes";
-import { Program } from "./program";
+import { waitFor } from "../../host/emulator/expect.ts";
+import { MEMBERS } from "../../host/emulator/local-cluster.ts";
+import { statePath } from "../../host/emulator/state.ts";
+import type { Links } from "../../host/page/server/board-links.ts";
+import { BUILD } from "../../host/paths.ts";
+import { launch, newPage, visit } from "../../scripts/harness/browser.ts";
+import { runCommand } from "../host/cli/in-process.ts";
+import { button, describeInBrowser, PHONE, see } from "../host/page/panes.ts";
+import { Program } from "./program.ts";
 
 const PATIENCE_MS = 120_000;
 const ENTITIES = JSON.stringify({
@@ -79,7 +79,7 @@ describeInBrowser("both pages of emulated boards", () => {
 		writeFileSync(program, PROGRAM);
 		writeFileSync(entities, ENTITIES);
 		const options = ["--folder", cluster, "--app", program];
-		launcher = new Program(process.execPath, ["--import=tsx", "scripts/start/start.ts", ...options]);
+		launcher = new Program(process.execPath, ["scripts/start/start.ts", ...options]);
 		await launcher.until(
 			() => (/^Ready after/m.test(launcher.output) && holder() > 0) || launcher.child.exitCode !== null,
 		);

@@ -2,12 +2,12 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { MEMBERS } from "../../host/emulator/local-cluster";
-import { Boards } from "../../scripts/harness/boards/boards";
-import { balsa } from "../../scripts/harness/boards/command";
-import { Writers } from "../../scripts/harness/boards/writers";
-import { Updates } from "../../scripts/verify/updates";
-import { esp32Image } from "../host/update/esp32-image";
+import { MEMBERS } from "../../host/emulator/local-cluster.ts";
+import { Boards } from "../../scripts/harness/boards/boards.ts";
+import { balsa } from "../../scripts/harness/boards/command.ts";
+import { Writers } from "../../scripts/harness/boards/writers.ts";
+import { Updates } from "../../scripts/verify/updates.ts";
+import { esp32Image } from "../host/update/esp32-image.ts";
 
 describe("an update of five boards", () => {
 	let boards: Boards;

@@ -2,14 +2,14 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import type { Browser, Page } from "playwright-core";
-import { DONE } from "../../core/reasons";
-import { waitFor } from "../../host/emulator/expect";
-import { statePath } from "../../host/emulator/state";
-import type { BalsaClient } from "../../platform/node/client/client";
-import { Boards } from "../../scripts/harness/boards/boards";
-import { drawn, launch, newPage, visit } from "../../scripts/harness/browser";
-import { button, describeInBrowser, see, seeAllPanes } from "../host/page/panes";
-import { Program } from "./program";
+import { DONE } from "../../core/reasons.ts";
+import { waitFor } from "../../host/emulator/expect.ts";
+import { statePath } from "../../host/emulator/state.ts";
+import type { BalsaClient } from "../../platform/node/client/client.ts";
+import { Boards } from "../../scripts/harness/boards/boards.ts";
+import { drawn, launch, newPage, visit } from "../../scripts/harness/browser.ts";
+import { button, describeInBrowser, see, seeAllPanes } from "../host/page/panes.ts";
+import { Program } from "./program.ts";
 
 const WAIT_MS = 60_000;
 

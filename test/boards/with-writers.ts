@@ -1,7 +1,7 @@
 /** Five boards with a leader, and clients that write to them. */
-import { MEMBERS } from "../../host/emulator/local-cluster";
-import { type Boards, ELECTION_TIMEOUT_MS, withBoards } from "../../scripts/harness/boards/boards";
-import { Writers } from "../../scripts/harness/boards/writers";
+import { MEMBERS } from "../../host/emulator/local-cluster.ts";
+import { type Boards, ELECTION_TIMEOUT_MS, withBoards } from "../../scripts/harness/boards/boards.ts";
+import { Writers } from "../../scripts/harness/boards/writers.ts";
 
 /** The cluster must have a leader again within this time. */
 export const LEADER_MS = 10 * ELECTION_TIMEOUT_MS;

@@ -17,8 +17,8 @@ import {
 	readIntegers,
 	writeArray,
 	writeIntegers,
-} from "../../core/bytes";
-import { frames } from "./frame-cases";
+} from "../../core/bytes.ts";
+import { frames } from "./frame-cases.ts";
 
 export interface Case {
 	readonly name: string;

@@ -11,8 +11,8 @@ import {
 	UNKNOWN_KIND,
 	writeArray,
 	writeIntegers,
-} from "../../core/bytes";
-import { bytesOf, type Case, equal, hexOf, throwsRangeError } from "./bytes-cases";
+} from "../../core/bytes.ts";
+import { bytesOf, type Case, equal, hexOf, throwsRangeError } from "./bytes-cases.ts";
 
 function rowOf(values: readonly number[]): DataView {
 	const row = new DataView(new ArrayBuffer(values.length * 8));

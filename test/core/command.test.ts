@@ -16,9 +16,9 @@ import {
 	SESSION,
 	U32_MAX,
 	U48_MAX,
-} from "../../core/command";
-import { encode as encodeWithCborX } from "./cbor-x";
-import { encode } from "./store/machine";
+} from "../../core/command.ts";
+import { encode as encodeWithCborX } from "./cbor-x.ts";
+import { encode } from "./store/machine.ts";
 
 const U32 = fc.oneof(fc.nat(U32_MAX), fc.constantFrom(0, 23, 24, 255, 256, 65535, 65536, U32_MAX));
 const U48 = fc.oneof(

@@ -7,7 +7,7 @@ import {
 	ROLE_VOTER,
 	ROLE_WITNESS,
 	ROLE_WITNESS_LEARNER,
-} from "../../core/configuration";
+} from "../../core/configuration.ts";
 
 const [V, L, W, M, N] = [ROLE_VOTER, ROLE_LEARNER, ROLE_WITNESS, ROLE_WITNESS_LEARNER, ROLE_NONE];
 

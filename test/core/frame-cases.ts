@@ -1,5 +1,5 @@
 /** The functions of core/bytes.ts for frames. Both twins run these cases. */
-import { appendCrc32c, compare, isFrame, wrapFrame } from "../../core/bytes";
+import { appendCrc32c, compare, isFrame, wrapFrame } from "../../core/bytes.ts";
 
 function holds(isTrue: boolean, what: string): void {
 	if (!isTrue) throw new Error(what);

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
-import { COMPARE_AND_PUT, DELETE, GRANT, PUT, PUT_LEASED, REGISTER, REVOKE } from "../../core/command";
-import { HEADER_BYTES_MAX } from "../../core/replica/snapshot/head";
-import { Store } from "../../core/store/store";
-import { COMMAND_BYTES, Counter } from "../../examples/counter";
-import { RULES } from "../../host/conformance/rules";
-import { type StateMachineOptions, Trial } from "../../host/conformance/trial";
-import { encode, SMALL } from "./store/machine";
+import { COMPARE_AND_PUT, DELETE, GRANT, PUT, PUT_LEASED, REGISTER, REVOKE } from "../../core/command.ts";
+import { HEADER_BYTES_MAX } from "../../core/replica/snapshot/head.ts";
+import { Store } from "../../core/store/store.ts";
+import { COMMAND_BYTES, Counter } from "../../examples/counter.ts";
+import { RULES } from "../../host/conformance/rules.ts";
+import { type StateMachineOptions, Trial } from "../../host/conformance/trial.ts";
+import { encode, SMALL } from "./store/machine.ts";
 
 const SESSION = 1;
 const OPERATIONS = [PUT, PUT, PUT, DELETE, COMPARE_AND_PUT, PUT_LEASED, GRANT, REVOKE];

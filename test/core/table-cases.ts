@@ -1,8 +1,8 @@
 /** Cases for the functions of core/bytes that one table each needs, as in bytes-cases.ts. */
 
-import { writeStringHeader } from "../../core/byte-string";
-import { compare, copy, exchange, findEntries, gather, isFilled, probe, search } from "../../core/bytes";
-import { bytesOf, type Case, equal, hexOf, throwsRangeError } from "./bytes-cases";
+import { writeStringHeader } from "../../core/byte-string.ts";
+import { compare, copy, exchange, findEntries, gather, isFilled, probe, search } from "../../core/bytes.ts";
+import { bytesOf, type Case, equal, hexOf, throwsRangeError } from "./bytes-cases.ts";
 
 const KEYS = 40;
 const KEY_BYTES = 60;

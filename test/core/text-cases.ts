@@ -1,6 +1,6 @@
 /** Cases for the functions of core/bytes that convert text, as in bytes-cases.ts. */
-import { textFrom, utf8Of } from "../../core/bytes";
-import { bytesOf, type Case, equal, hexOf, throwsRangeError } from "./bytes-cases";
+import { textFrom, utf8Of } from "../../core/bytes.ts";
+import { bytesOf, type Case, equal, hexOf, throwsRangeError } from "./bytes-cases.ts";
 
 function encoded(text: string, allowsHalves = false): string {
 	try {

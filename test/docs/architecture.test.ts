@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { ROOT, rowsOf } from "./references";
+import { ROOT, rowsOf } from "./references.ts";
 
 const [, RULES] = readFileSync(join(ROOT, "docs/internals/architecture.md"), "utf8").split(
 	"## Where a rule of the paper stands",

@@ -5,15 +5,15 @@ import { EventEmitter } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { Counter } from "../../examples/counter";
-import Cluster from "../../host/exports/application";
-import * as recipes from "../../host/exports/application-recipes";
-import * as client from "../../host/exports/client";
-import { secretText } from "../../platform/node/files/secret-file";
-import { BalsaMember } from "../../platform/node/member/member";
-import { CLUSTER_ID, HostCluster } from "../host/cli/host-cluster";
-import { withVariables } from "../host/connect/variables";
-import { blocksOf, ROOT } from "./references";
+import { Counter } from "../../examples/counter.ts";
+import Cluster from "../../host/exports/application.ts";
+import * as recipes from "../../host/exports/application-recipes.ts";
+import * as client from "../../host/exports/client.ts";
+import { secretText } from "../../platform/node/files/secret-file.ts";
+import { BalsaMember } from "../../platform/node/member/member.ts";
+import { CLUSTER_ID, HostCluster } from "../host/cli/host-cluster.ts";
+import { withVariables } from "../host/connect/variables.ts";
+import { blocksOf, ROOT } from "./references.ts";
 
 const AsyncFunction = (async () => {}).constructor as FunctionConstructor;
 
@@ -120,7 +120,7 @@ describe("the examples of connect", () => {
 			.replace("await cluster.close();", `${lasting}$&`);
 		writeFileSync(script, code);
 		const options = { cwd: ROOT, env: { ...process.env, ...variablesOf(members) }, timeout: 45_000 };
-		const output = await promisify(execFile)(process.execPath, ["--import", "tsx", script], options);
+		const output = await promisify(execFile)(process.execPath, [script], options);
 		assert.deepEqual(output, { stdout: "auto\n", stderr: "" });
 	});
 });

@@ -1,6 +1,6 @@
 /** Lets a test take its commands from a page, so that the page cannot go out of date. */
 import assert from "node:assert/strict";
-import { blocksOf } from "../boards/blocks";
+import { blocksOf } from "../boards/blocks.ts";
 
 /** A URL, an address or a serial port. A test must never use those of a page. */
 const FOREIGN = /:\/\/|\d+\.\d+\.\d+\.\d+|^\/dev\//;

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { CHECKED_RELEASE } from "../../host/build/moddable/release";
-import { matchesIn, ROOT } from "./references";
+import { CHECKED_RELEASE } from "../../host/build/moddable/release.ts";
+import { matchesIn, ROOT } from "./references.ts";
 
 const read = (path: string) => readFileSync(join(ROOT, path), "utf8");
 

@@ -4,10 +4,10 @@ import { copyFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFile
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { readEntities } from "../../host/entities/entities-file";
-import { Boards } from "../../host/exports/testing";
-import { partsOf } from "../../scripts/build/reference/docstring";
-import { blocksOf, page, ROOT } from "./references";
+import { readEntities } from "../../host/entities/entities-file.ts";
+import { Boards } from "../../host/exports/testing.ts";
+import { partsOf } from "../../scripts/build/reference/docstring.ts";
+import { blocksOf, page, ROOT } from "./references.ts";
 
 const END = "the example has ended";
 

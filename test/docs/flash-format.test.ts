@@ -1,12 +1,12 @@
 /** Reads a flash with the numbers of docs/internals/flash-format.md alone, and compares the result with the journal's readers. */
 import assert from "node:assert/strict";
-import { crc32c } from "../../core/bytes";
-import * as types from "../../core/journal/medium/record";
-import { PROFILE_M } from "../../core/limits";
-import { reportOf } from "../../host/cli/node/flash/report";
-import { ImageFlash } from "../../platform/node/member/image";
-import { livedFlash, movedFlash } from "../host/cli/flash-image";
-import { page, rowsOf } from "./references";
+import { crc32c } from "../../core/bytes.ts";
+import * as types from "../../core/journal/medium/record.ts";
+import { PROFILE_M } from "../../core/limits.ts";
+import { reportOf } from "../../host/cli/node/flash/report.ts";
+import { ImageFlash } from "../../platform/node/member/image.ts";
+import { livedFlash, movedFlash } from "../host/cli/flash-image.ts";
+import { page, rowsOf } from "./references.ts";
 
 const PAGE = page("internals/flash-format.md");
 const BYTES: { readonly [type: string]: number } = { u8: 1, u16: 2, u32: 4, u48: 6 };

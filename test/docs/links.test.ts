@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
-import { projectFiles } from "../../scripts/verify/test/project-files";
-import { matchesIn, ROOT } from "./references";
+import { projectFiles } from "../../scripts/verify/test/project-files.ts";
+import { matchesIn, ROOT } from "./references.ts";
 
 const PAGES = projectFiles().filter((path) => path.endsWith(".md"));
 

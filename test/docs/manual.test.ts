@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { RELEASES } from "../stored/releases";
-import { matchesIn, page, ROOT, rowsOf } from "./references";
+import { RELEASES } from "../stored/releases.ts";
+import { matchesIn, page, ROOT, rowsOf } from "./references.ts";
 
 const MANUAL = /^(README|(\.github|docs|examples)\/(?!reference\/).*)\.md$/;
 const ROUNDED = /(?<=over )\d+,000/g;

@@ -1,6 +1,6 @@
 /** An interactive zsh, which is the shell of macOS, knows no comments: it passes `#` and the words after it as arguments. */
 import assert from "node:assert/strict";
-import { page } from "./references";
+import { page } from "./references.ts";
 
 describe("the commands that a newcomer pastes into a shell", () => {
 	for (const path of ["../README.md", "tutorial.md"])

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import * as messages from "../../core/raft/data/messages";
-import { page, ROOT } from "./references";
+import * as messages from "../../core/raft/data/messages.ts";
+import { page, ROOT } from "./references.ts";
 
 /** Without its drawings, whose fences would look like the quotes around a name. */
 const TEXT = page("internals/protocol.md").replace(/^```$.*?^```$/gms, "");

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { entries } from "../../scripts/build/reference/api";
-import { flashStatuses, reasons } from "../../scripts/build/reference/errors";
-import { membersOf } from "../../scripts/build/reference/members";
-import { FOLDER, referencePages } from "../../scripts/build/reference/pages";
-import { moduleLines } from "../release/surface/modules";
-import { ROOT } from "./references";
+import { entries } from "../../scripts/build/reference/api.ts";
+import { flashStatuses, reasons } from "../../scripts/build/reference/errors.ts";
+import { membersOf } from "../../scripts/build/reference/members.ts";
+import { FOLDER, referencePages } from "../../scripts/build/reference/pages.ts";
+import { moduleLines } from "../release/surface/modules.ts";
+import { ROOT } from "./references.ts";
 
 const MODDABLE_PAGE = "api-moddable.md";
 

@@ -2,7 +2,7 @@
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { projectFiles } from "../../scripts/verify/test/project-files";
+import { projectFiles } from "../../scripts/verify/test/project-files.ts";
 
 export const ROOT = join(import.meta.dirname, "../..");
 

@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type Board, Boards, type BoardsOptions } from "../../host/exports/testing";
-import { blocksOf } from "./references";
+import { type Board, Boards, type BoardsOptions } from "../../host/exports/testing.ts";
+import { blocksOf } from "./references.ts";
 
 const [FLOW, THERMAL, PUMP] = [1, 3, 4];
 

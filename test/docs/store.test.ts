@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { DIFFERENCES } from "../../sim/store/differences";
-import { ROOT } from "./references";
+import { DIFFERENCES } from "../../sim/store/differences.ts";
+import { ROOT } from "./references.ts";
 
 describe("docs/store.md", () => {
 	it("names every difference from etcd that the oracle allows", () => {

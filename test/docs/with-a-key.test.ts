@@ -6,12 +6,12 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { BalsaMember } from "../../platform/node/member/member";
-import { blocksOf } from "../boards/blocks";
-import { CLUSTER_ID, HostCluster } from "../host/cli/host-cluster";
-import { runCommand } from "../host/cli/in-process";
-import { commandsIn } from "./commands";
-import { ROOT } from "./references";
+import { BalsaMember } from "../../platform/node/member/member.ts";
+import { blocksOf } from "../boards/blocks.ts";
+import { CLUSTER_ID, HostCluster } from "../host/cli/host-cluster.ts";
+import { runCommand } from "../host/cli/in-process.ts";
+import { commandsIn } from "./commands.ts";
+import { ROOT } from "./references.ts";
 
 const PATH = /^(\.\/\w+|a|b|new|[\w/-]+\.(key|balsa|flash))$/;
 

@@ -1,16 +1,16 @@
 /** The example of a state machine of one's own, in whole replicas: crashes, snapshots and clients. */
 import assert from "node:assert/strict";
-import { propose } from "../../core/client/commands";
-import { getFrom, LINEARIZABLE, LOCAL } from "../../core/client/node-calls";
-import { PROFILE_S } from "../../core/limits";
-import { BAD_REQUEST, DONE, OTHER_LIMITS } from "../../core/reasons";
-import { finishRecovery, prepareRecovery, readSurvivor } from "../../core/replica/recover";
-import { Store } from "../../core/store/store";
-import { COMMAND_BYTES, Counter } from "../../examples/counter";
-import { CALM } from "../../sim/options/links";
-import { Random } from "../../sim/random";
-import { type SimulatedNode, World } from "../../sim/world/world";
-import { type SimulatedAnswer, SimulatedClient } from "../core/client/simulated-client";
+import { propose } from "../../core/client/commands.ts";
+import { getFrom, LINEARIZABLE, LOCAL } from "../../core/client/node-calls.ts";
+import { PROFILE_S } from "../../core/limits.ts";
+import { BAD_REQUEST, DONE, OTHER_LIMITS } from "../../core/reasons.ts";
+import { finishRecovery, prepareRecovery, readSurvivor } from "../../core/replica/recover.ts";
+import { Store } from "../../core/store/store.ts";
+import { COMMAND_BYTES, Counter } from "../../examples/counter.ts";
+import { CALM } from "../../sim/options/links.ts";
+import { Random } from "../../sim/random.ts";
+import { type SimulatedNode, World } from "../../sim/world/world.ts";
+import { type SimulatedAnswer, SimulatedClient } from "../core/client/simulated-client.ts";
 
 const LOSSY = { ...CALM, lossPermille: 30, duplicatePermille: 30 };
 const PATIENCE_MS = 30_000;

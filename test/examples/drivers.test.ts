@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { dirname, join } from "node:path";
-import type { Board } from "../../host/exports/testing";
-import { ROOT } from "../../host/paths";
-import { copyDrivers } from "../../scripts/build/sensors-page";
-import { SAY, startOne } from "../host/testing/one-board";
-import { projects } from "../host/testing/project";
+import type { Board } from "../../host/exports/testing.ts";
+import { ROOT } from "../../host/paths.ts";
+import { copyDrivers } from "../../scripts/build/sensors-page.ts";
+import { SAY, startOne } from "../host/testing/one-board.ts";
+import { projects } from "../host/testing/project.ts";
 
 describe("the modules of examples/drivers", () => {
 	const project = projects();

@@ -4,13 +4,13 @@ import type { ChildProcess } from "node:child_process";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse } from "acorn";
-import { Lock } from "../../core/client/recipes/lock";
-import { DONE } from "../../core/reasons";
-import { pause, waitFor } from "../../host/emulator/expect";
-import { spawnTied } from "../../host/system/tied";
-import type { BalsaClient } from "../../platform/node/client/client";
-import { espruinoModule } from "../../scripts/build/espruino";
-import { CLUSTER_ID, HostCluster } from "../host/cli/host-cluster";
+import { Lock } from "../../core/client/recipes/lock.ts";
+import { DONE } from "../../core/reasons.ts";
+import { pause, waitFor } from "../../host/emulator/expect.ts";
+import { spawnTied } from "../../host/system/tied.ts";
+import type { BalsaClient } from "../../platform/node/client/client.ts";
+import { espruinoModule } from "../../scripts/build/espruino.ts";
+import { CLUSTER_ID, HostCluster } from "../host/cli/host-cluster.ts";
 
 const { ESPRUINO } = process.env;
 const ENGINES = {

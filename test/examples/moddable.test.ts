@@ -1,10 +1,10 @@
 /** The examples for the library, on simulated ESP32 boards that were prepared as their comments say. */
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { TICK_MS } from "../../host/testing/esp32/air";
-import type { Chip } from "../../host/testing/esp32/chip";
-import { compileFirmware } from "../../host/testing/esp32/firmware";
-import { Bench, CLUSTER } from "../firmware/board/bench";
+import { TICK_MS } from "../../host/testing/esp32/air.ts";
+import type { Chip } from "../../host/testing/esp32/chip.ts";
+import { compileFirmware } from "../../host/testing/esp32/firmware.ts";
+import { Bench, CLUSTER } from "../firmware/board/bench.ts";
 
 const MEMBERS = "1=192.168.1.11 2=192.168.1.12 3=192.168.1.13";
 

@@ -1,8 +1,8 @@
 /** What an ESP32's console says about the flash of another release. */
 import assert from "node:assert/strict";
-import { journalOwner } from "../../firmware/board/journal-owner";
-import { ImageFlash } from "../../platform/node/member/image";
-import { golden } from "./old-clusters";
+import { journalOwner } from "../../firmware/board/journal-owner.ts";
+import { ImageFlash } from "../../platform/node/member/image.ts";
+import { golden } from "./old-clusters.ts";
 
 describe("a board with the flash of another release", () => {
 	const ownerOf = (bytes: Uint8Array) => () => journalOwner(new ImageFlash(bytes));

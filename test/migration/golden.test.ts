@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { GOLDEN } from "./old-clusters";
+import { GOLDEN } from "./old-clusters.ts";
 
 /** The first half of each SHA-256. */
 const HASHES = {

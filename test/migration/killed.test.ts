@@ -4,8 +4,8 @@ import fs from "node:fs";
 import { syncBuiltinESMExports } from "node:module";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { runCommand } from "../host/cli/in-process";
-import { golden } from "./old-clusters";
+import { runCommand } from "../host/cli/in-process.ts";
+import { golden } from "./old-clusters.ts";
 
 /** By path: a file's bytes, or null for a folder. */
 type Tree = Map<string, Buffer | null>;

@@ -13,16 +13,16 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { crc32c } from "../../core/bytes";
-import { waitFor } from "../../host/emulator/expect";
-import { profileIn } from "../../host/launcher/cluster-profile";
-import { BalsaClient } from "../../platform/node/client/client";
-import { parseClusterId } from "../../platform/node/drivers/cluster-id";
-import { makeSecretFile, readSecretFile } from "../../platform/node/files/secret-file";
-import { BalsaMember } from "../../platform/node/member/member";
-import { freePorts } from "../../scripts/harness/ports";
-import { runCommand } from "../host/cli/in-process";
-import { answersOf, assertGoesOn, golden, type OldCluster, unpack } from "./old-clusters";
+import { crc32c } from "../../core/bytes.ts";
+import { waitFor } from "../../host/emulator/expect.ts";
+import { profileIn } from "../../host/launcher/cluster-profile.ts";
+import { BalsaClient } from "../../platform/node/client/client.ts";
+import { parseClusterId } from "../../platform/node/drivers/cluster-id.ts";
+import { makeSecretFile, readSecretFile } from "../../platform/node/files/secret-file.ts";
+import { BalsaMember } from "../../platform/node/member/member.ts";
+import { freePorts } from "../../scripts/harness/ports.ts";
+import { runCommand } from "../host/cli/in-process.ts";
+import { answersOf, assertGoesOn, golden, type OldCluster, unpack } from "./old-clusters.ts";
 
 describe("balsa migrate", () => {
 	let folder: string;

@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { gunzipSync } from "node:zlib";
-import { DONE } from "../../core/reasons";
-import type { BalsaClient, Pair } from "../../platform/node/client/client";
+import { DONE } from "../../core/reasons.ts";
+import type { BalsaClient, Pair } from "../../platform/node/client/client.ts";
 
 export const GOLDEN = join(import.meta.dirname, "de8e51d");
 

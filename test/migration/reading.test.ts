@@ -1,12 +1,12 @@
 /** Reads flash files of commit de8e51d, whole, torn and damaged, and chooses among them. */
 import assert from "node:assert/strict";
-import { Configuration, ROLE_LEARNER, ROLE_NONE, ROLE_VOTER, ROLE_WITNESS } from "../../core/configuration";
-import { type Elector, missingVotes, winnerOf } from "../../host/migration/election";
-import { settled } from "../../host/migration/new-cluster";
-import { readOldMember } from "../../host/migration/old-member";
-import { stateOf } from "../../host/migration/old-store";
-import { incarnationName } from "../../platform/node/client/membership";
-import { answersOf, comparable, golden } from "./old-clusters";
+import { Configuration, ROLE_LEARNER, ROLE_NONE, ROLE_VOTER, ROLE_WITNESS } from "../../core/configuration.ts";
+import { type Elector, missingVotes, winnerOf } from "../../host/migration/election.ts";
+import { settled } from "../../host/migration/new-cluster.ts";
+import { readOldMember } from "../../host/migration/old-member.ts";
+import { stateOf } from "../../host/migration/old-store.ts";
+import { incarnationName } from "../../platform/node/client/membership.ts";
+import { answersOf, comparable, golden } from "./old-clusters.ts";
 
 const SECTOR = 4096;
 /** Where the log and the two snapshots begin. */

@@ -9,8 +9,8 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { parse, parseAllDocuments } from "yaml";
-import { ROOT } from "../../host/paths";
-import { findProgram } from "../../scripts/harness/etcd-program";
+import { ROOT } from "../../host/paths.ts";
+import { findProgram } from "../../scripts/harness/etcd-program.ts";
 
 const LIMIT_MS = 400_000;
 /** More than the leases of a board's profile. etcdctl leaves each of its leases to expire. */

@@ -2,8 +2,8 @@
  * What the port `Cipher` must do, as cases without a test framework: published vectors, and the limits of its arguments.
  * They run with node:crypto (cipher.test.ts) and inside XS with mbed TLS (test/xs/cipher.xs.ts).
  */
-import { type Cipher, HASH_BYTES, NONCE_BYTES, SEAL_TAG_BYTES } from "../../core/ports";
-import { bytesOf, type Case, equal, hexOf, throwsRangeError } from "../core/bytes-cases";
+import { type Cipher, HASH_BYTES, NONCE_BYTES, SEAL_TAG_BYTES } from "../../core/ports.ts";
+import { bytesOf, type Case, equal, hexOf, throwsRangeError } from "../core/bytes-cases.ts";
 
 /** AES-CCM: the source, key, nonce, associated data, text, and the encrypted text with its tag. */
 export const SEALED = [

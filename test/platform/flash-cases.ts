@@ -2,14 +2,14 @@
  * What the port `Flash` must do, as cases without a test framework. They run on a file of Node.js and on the simulator's
  * flash (flash.test.ts), and on the emulated board (test/xs/flash.xs.ts).
  */
-import { compare, isFilled } from "../../core/bytes";
-import { ENTRY_COMMAND, ENTRY_HEADER_BYTES, writeEntryHeader } from "../../core/entry";
-import { format } from "../../core/journal/boot/format";
-import { openJournal } from "../../core/journal/boot/open";
-import type { Journal } from "../../core/journal/journal";
-import { PROFILE_M } from "../../core/limits";
-import type { Flash } from "../../core/ports";
-import { equal } from "../core/bytes-cases";
+import { compare, isFilled } from "../../core/bytes.ts";
+import { ENTRY_COMMAND, ENTRY_HEADER_BYTES, writeEntryHeader } from "../../core/entry.ts";
+import { format } from "../../core/journal/boot/format.ts";
+import { openJournal } from "../../core/journal/boot/open.ts";
+import type { Journal } from "../../core/journal/journal.ts";
+import { PROFILE_M } from "../../core/limits.ts";
+import type { Flash } from "../../core/ports.ts";
+import { equal } from "../core/bytes-cases.ts";
 
 const IDENTITY = Object.freeze({ clusterHigh: 1, clusterLow: 2, id: 3, incarnation: 4 });
 const UNIT = 16;

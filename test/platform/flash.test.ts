@@ -1,10 +1,10 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { SparedFlash } from "../../core/journal/medium/spared-flash";
-import { NodeFlash, PARTITION_BYTES } from "../../platform/node/drivers/flash";
-import { SimulatedFlash } from "../../sim/flash/simulated-flash";
-import { FLASH_CASES } from "./flash-cases";
+import { SparedFlash } from "../../core/journal/medium/spared-flash.ts";
+import { NodeFlash, PARTITION_BYTES } from "../../platform/node/drivers/flash.ts";
+import { SimulatedFlash } from "../../sim/flash/simulated-flash.ts";
+import { FLASH_CASES } from "./flash-cases.ts";
 
 const SECTOR_BYTES = 4096;
 

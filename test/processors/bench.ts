@@ -1,8 +1,8 @@
 /** The five-node benchmark on any engine. It prints what the nodes have sent and stored, which no engine may change. */
-import { PROFILE_M } from "../../core/limits";
-import type { Cipher } from "../../core/ports";
-import { BenchCluster, type Sealing } from "../../sim/bench/cluster";
-import { FLASH_BYTES, PAYLOAD_BYTES, SHAPES } from "../../sim/bench/run";
+import { PROFILE_M } from "../../core/limits.ts";
+import type { Cipher } from "../../core/ports.ts";
+import { BenchCluster, type Sealing } from "../../sim/bench/cluster.ts";
+import { FLASH_BYTES, PAYLOAD_BYTES, SHAPES } from "../../sim/bench/run.ts";
 
 /** As in `npm run bench`. That is enough for each node to take snapshots. */
 const WARM_UP = 256;

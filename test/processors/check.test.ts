@@ -4,17 +4,17 @@
  */
 import assert from "node:assert/strict";
 import { join } from "node:path";
-import { inFolder } from "../../host/build/toolchain/bytecode";
-import { EXTERNAL_MEMORY } from "../../host/build/toolchain/memory";
-import { XTENSA } from "../../host/build/toolchain/processors";
-import { must, run } from "../../host/system/process";
-import { NODE_CIPHER } from "../../platform/node/drivers/cipher";
-import { commandFor, linesOf, PROCESSORS } from "../../scripts/harness/xs-target";
-import { type Comparison, compareRuns, expectedOf } from "../../scripts/verify/sim-xs/compare";
-import { operatorComparison, randomComparison } from "../host/build/translator/comparisons";
-import { assertLines, TRANSLATED } from "../host/build/translator/programs";
-import { describeOn } from "../xs-tools";
-import { runBench } from "./bench";
+import { inFolder } from "../../host/build/toolchain/bytecode.ts";
+import { EXTERNAL_MEMORY } from "../../host/build/toolchain/memory.ts";
+import { XTENSA } from "../../host/build/toolchain/processors.ts";
+import { must, run } from "../../host/system/process.ts";
+import { NODE_CIPHER } from "../../platform/node/drivers/cipher.ts";
+import { commandFor, linesOf, PROCESSORS } from "../../scripts/harness/xs-target.ts";
+import { type Comparison, compareRuns, expectedOf } from "../../scripts/verify/sim-xs/compare.ts";
+import { operatorComparison, randomComparison } from "../host/build/translator/comparisons.ts";
+import { assertLines, TRANSLATED } from "../host/build/translator/programs.ts";
+import { describeOn } from "../xs-tools.ts";
+import { runBench } from "./bench.ts";
 
 const TARGET = process.env["BALSA_PROCESSOR"] === "xtensa" ? "xtensa" : "riscv";
 /** Short runs of the simulator. */

@@ -4,9 +4,9 @@ import { existsSync, mkdirSync, mkdtempSync, realpathSync, renameSync, rmSync } 
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { setUpModules } from "../../host/build/setup/modules.mjs";
-import type { main } from "../../host/cli/main";
-import { firstSeed } from "../cases";
-import { LAST_RELEASE, type Release } from "../stored/releases";
+import type { main } from "../../host/cli/main.ts";
+import { firstSeed } from "../cases.ts";
+import { LAST_RELEASE, type Release } from "../stored/releases.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
 const FOLDER = join(ROOT, "build", "releases");

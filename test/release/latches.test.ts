@@ -1,10 +1,10 @@
 /** Latched faults through the real `balsa update`, from the previous release and back to it. */
 import assert from "node:assert/strict";
-import type { Job } from "../../application/job/campaign";
-import type { Board } from "../../host/exports/testing";
-import { LAST_RELEASE } from "../stored/releases";
-import { inHistory } from "./builds";
-import { NEW, OLD, UNHEALTHY, UpdateSite } from "./update-site";
+import type { Job } from "../../application/job/campaign.ts";
+import type { Board } from "../../host/exports/testing.ts";
+import { LAST_RELEASE } from "../stored/releases.ts";
+import { inHistory } from "./builds.ts";
+import { NEW, OLD, UNHEALTHY, UpdateSite } from "./update-site.ts";
 
 const NEWER = 4;
 

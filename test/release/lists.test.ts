@@ -5,14 +5,14 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { ROOT, VERSION } from "../../host/paths";
-import { LAST_RELEASE } from "../stored/releases";
-import { isAsRecorded, listOf, record } from "./lists";
-import { NEVER_SHOWN, WITH_UPGRADE_STEP } from "./removed";
-import { losses } from "./surface/losses";
-import { moduleLines } from "./surface/modules";
-import { programLines } from "./surface/programs";
-import { wireLines } from "./wire/wire";
+import { ROOT, VERSION } from "../../host/paths.ts";
+import { LAST_RELEASE } from "../stored/releases.ts";
+import { isAsRecorded, listOf, record } from "./lists.ts";
+import { NEVER_SHOWN, WITH_UPGRADE_STEP } from "./removed.ts";
+import { losses } from "./surface/losses.ts";
+import { moduleLines } from "./surface/modules.ts";
+import { programLines } from "./surface/programs.ts";
+import { wireLines } from "./wire/wire.ts";
 
 const NEW_RELEASE = process.env["BALSA_RELEASE"];
 const REMOVED = Object.entries({ ...WITH_UPGRADE_STEP, ...NEVER_SHOWN });

@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { LAST_RELEASE } from "../stored/releases";
+import { LAST_RELEASE } from "../stored/releases.ts";
 
 const FOLDER = join(import.meta.dirname, "released");
 const SUMS = "SHA256SUMS";

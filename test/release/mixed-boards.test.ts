@@ -1,12 +1,12 @@
 /** Boards of the previous release and of today's code share a job, a budget, a queue, a counter and their alarms. */
 import assert from "node:assert/strict";
-import { LEADER } from "../../core/raft/data/role";
-import type * as Alerts from "../../host/exports/alerts";
-import type { Item } from "../../host/exports/application-recipes";
-import { LAST_RELEASE } from "../stored/releases";
-import { inHistory } from "./builds";
-import { MixedBoards } from "./mixed-boards";
-import type { Kit } from "./site";
+import { LEADER } from "../../core/raft/data/role.ts";
+import type * as Alerts from "../../host/exports/alerts.ts";
+import type { Item } from "../../host/exports/application-recipes.ts";
+import { LAST_RELEASE } from "../stored/releases.ts";
+import { inHistory } from "./builds.ts";
+import { MixedBoards } from "./mixed-boards.ts";
+import type { Kit } from "./site.ts";
 
 const IDS = [1, 2, 3, 4, 5];
 const TOTAL = 32;

@@ -3,10 +3,10 @@
  * only one has power. That needs internal parts of `balsa/testing`: the network's `send` and its antennas, a flash and
  * its settings.
  */
-import type { Board, Boards, BoardsOptions } from "../../host/exports/testing";
-import { addressNumber } from "../../platform/node/drivers/network";
-import { LAST_RELEASE, type Release } from "../stored/releases";
-import { type Kit, kitOf, startBoards } from "./site";
+import type { Board, Boards, BoardsOptions } from "../../host/exports/testing.ts";
+import { addressNumber } from "../../platform/node/drivers/network.ts";
+import { LAST_RELEASE, type Release } from "../stored/releases.ts";
+import { type Kit, kitOf, startBoards } from "./site.ts";
 
 const STEP_MS = 10;
 

@@ -1,10 +1,10 @@
 /** Members of the previous release, built from the repository's history, run with today's code and are updated to it. */
 import assert from "node:assert/strict";
 import { join } from "node:path";
-import { BASE_LEVEL } from "../../core/level";
-import { LAST_RELEASE } from "../stored/releases";
-import { type Build, inHistory, LEVELS, releasedBuild, todaysBuild } from "./builds";
-import { done, IDS, MixedCluster, until } from "./mixed-cluster";
+import { BASE_LEVEL } from "../../core/level.ts";
+import { LAST_RELEASE } from "../stored/releases.ts";
+import { type Build, inHistory, LEVELS, releasedBuild, todaysBuild } from "./builds.ts";
+import { done, IDS, MixedCluster, until } from "./mixed-cluster.ts";
 
 /** The longest value of each profile. Long values fill the log soonest. */
 const VALUE_BYTES: { readonly [profile: string]: number } = { F: 256, M: 512 };

@@ -7,11 +7,11 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Status } from "../../platform/node/client/client";
-import { freePorts } from "../../scripts/harness/ports";
-import { FakeInput } from "../host/cli/fake-input";
-import type { Outcome } from "../host/cli/in-process";
-import type { Build } from "./builds";
+import type { Status } from "../../platform/node/client/client.ts";
+import { freePorts } from "../../scripts/harness/ports.ts";
+import { FakeInput } from "../host/cli/fake-input.ts";
+import type { Outcome } from "../host/cli/in-process.ts";
+import type { Build } from "./builds.ts";
 
 export const IDS = [1, 2, 3];
 const CLUSTER_ID = "0ba15a0099aabbcc";

@@ -1,11 +1,11 @@
 /** Clients and members of the previous release and of today, with a state machine of their own. */
 import assert from "node:assert/strict";
 import { join } from "node:path";
-import { PROFILE_A } from "../../core/limits";
-import { DONE, KEY_NOT_FOUND } from "../../core/reasons";
-import { TallySite } from "../sim/tally-site";
-import { LAST_RELEASE } from "../stored/releases";
-import { inHistory, rootOf } from "./builds";
+import { PROFILE_A } from "../../core/limits.ts";
+import { DONE, KEY_NOT_FOUND } from "../../core/reasons.ts";
+import { TallySite } from "../sim/tally-site.ts";
+import { LAST_RELEASE } from "../stored/releases.ts";
+import { inHistory, rootOf } from "./builds.ts";
 
 const released = (path: string) => import(join(rootOf(LAST_RELEASE), path));
 

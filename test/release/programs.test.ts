@@ -5,10 +5,10 @@ import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlin
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { addTools, installPackage } from "../../scripts/build/package/projects";
-import { LAST_RELEASE } from "../stored/releases";
-import { inHistory, releasedBuild, rootOf, todaysSeed } from "./builds";
-import { done } from "./mixed-cluster";
+import { addTools, installPackage } from "../../scripts/build/package/projects.ts";
+import { LAST_RELEASE } from "../stored/releases.ts";
+import { inHistory, releasedBuild, rootOf, todaysSeed } from "./builds.ts";
+import { done } from "./mixed-cluster.ts";
 
 const NEW = [["new"], ["new", "--site"]];
 /** `balsa new` copies these examples with their tests. */

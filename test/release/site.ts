@@ -1,10 +1,10 @@
 /** Simulated boards of any release, on which a test runs its own functions. It uses only the public `balsa/testing`. */
 import { join } from "node:path";
 import type Timer from "timer";
-import type * as Recipes from "../../host/exports/application-recipes";
-import type { Board, Boards, BoardsOptions } from "../../host/exports/testing";
-import type { Release } from "../stored/releases";
-import { rootOf } from "./builds";
+import type * as Recipes from "../../host/exports/application-recipes.ts";
+import type { Board, Boards, BoardsOptions } from "../../host/exports/testing.ts";
+import type { Release } from "../stored/releases.ts";
+import { rootOf } from "./builds.ts";
 
 export const PROGRAM = new URL("./any.program.js", import.meta.url);
 /** The output of any.program.js. */

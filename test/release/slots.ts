@@ -1,6 +1,6 @@
 /** The two firmware slots of a simulated chip, as platform/native/update.c and a boot loader treat them. */
-import { type Firmware, PHASE_CONFIRMED, PHASE_ON_TRIAL, PHASE_RESTARTING } from "../../core/ports";
-import type { Timers } from "../../platform/simulated/timers";
+import { type Firmware, PHASE_CONFIRMED, PHASE_ON_TRIAL, PHASE_RESTARTING } from "../../core/ports.ts";
+import type { Timers } from "../../platform/simulated/timers.ts";
 
 const SLOT_BYTES = 1 << 20;
 const RESTART_MS = 100;

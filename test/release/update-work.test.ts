@@ -1,11 +1,11 @@
 /** `balsa update` compares the work of today's boards with that of the previous release, which reports less of it. */
 import assert from "node:assert/strict";
-import { BASE_LEVEL } from "../../core/level";
-import { FIRMWARE_SLOT_BYTES } from "../../core/ports";
-import { pump, workSites } from "../host/update/work-site";
-import { LAST_RELEASE } from "../stored/releases";
-import { inHistory } from "./builds";
-import { OLD } from "./update-site";
+import { BASE_LEVEL } from "../../core/level.ts";
+import { FIRMWARE_SLOT_BYTES } from "../../core/ports.ts";
+import { pump, workSites } from "../host/update/work-site.ts";
+import { LAST_RELEASE } from "../stored/releases.ts";
+import { inHistory } from "./builds.ts";
+import { OLD } from "./update-site.ts";
 
 describe(`an update from ${LAST_RELEASE.version}`, () =>
 	inHistory([LAST_RELEASE], () => {

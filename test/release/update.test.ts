@@ -1,10 +1,10 @@
 /** A site of the previous release is updated one board at a time, while it works and two alarms stand. */
 import assert from "node:assert/strict";
-import { BASE_LEVEL, HIGHEST_LEVEL } from "../../core/level";
-import type { Board } from "../../host/exports/testing";
-import { LAST_RELEASE } from "../stored/releases";
-import { inHistory, LEVELS } from "./builds";
-import { type Library, NEW, OLD, UNHEALTHY, UpdateSite } from "./update-site";
+import { BASE_LEVEL, HIGHEST_LEVEL } from "../../core/level.ts";
+import type { Board } from "../../host/exports/testing.ts";
+import { LAST_RELEASE } from "../stored/releases.ts";
+import { inHistory, LEVELS } from "./builds.ts";
+import { type Library, NEW, OLD, UNHEALTHY, UpdateSite } from "./update-site.ts";
 
 /** Longer than it takes to post a silent board, a lost majority, or the end of an alarm. */
 const SETTLE_MS = 70_000;

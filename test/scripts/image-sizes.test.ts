@@ -1,6 +1,6 @@
 /** The bounds that `npm run check -- moddable` puts on the images. */
 import assert from "node:assert/strict";
-import { judgeSize } from "../../scripts/build/image-sizes";
+import { judgeSize } from "../../scripts/build/image-sizes.ts";
 
 function broken(project: string, bytes: number, isPlain = false, hasIo = false): string {
 	const { fits, line } = judgeSize({ bytes, hasIo, isPlain, project });

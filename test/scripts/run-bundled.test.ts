@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { ROOT } from "../../host/paths";
+import { ROOT } from "../../host/paths.ts";
 
 /** By the words after `npm run`: the program. */
 const BUNDLED = { bench: "scripts/measure/bench.ts", "check -- retries": "scripts/verify/retries.ts" };

@@ -1,12 +1,12 @@
 /** Runs that begin with a past. */
 import assert from "node:assert/strict";
-import { PRESENT } from "../../core/lsm/runs";
-import { treeEngineOf } from "../../core/store/lsm/engine";
-import type { Store } from "../../core/store/store";
-import { commandOf } from "../../sim/options/command";
-import { drawOptions, type Overrides } from "../../sim/options/options";
-import { Run, simulate } from "../../sim/run/run";
-import { linkText, parseLink } from "../../sim/stream/link";
+import { PRESENT } from "../../core/lsm/runs.ts";
+import { treeEngineOf } from "../../core/store/lsm/engine.ts";
+import type { Store } from "../../core/store/store.ts";
+import { commandOf } from "../../sim/options/command.ts";
+import { drawOptions, type Overrides } from "../../sim/options/options.ts";
+import { Run, simulate } from "../../sim/run/run.ts";
+import { linkText, parseLink } from "../../sim/stream/link.ts";
 
 /** @returns the members of a run as they start from the flash that the past has left */
 function booted(seed: number, overrides: Overrides) {

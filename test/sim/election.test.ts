@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { PROFILE_M } from "../../core/limits";
-import { CALM } from "../../sim/options/links";
-import { World } from "../../sim/world/world";
+import { PROFILE_M } from "../../core/limits.ts";
+import { CALM } from "../../sim/options/links.ts";
+import { World } from "../../sim/world/world.ts";
 
 const LONGEST_TIMEOUT_MS = 2400;
 

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { Configuration } from "../../core/configuration";
-import { PROBES_LEVEL } from "../../core/level";
-import { cases } from "../cases";
-import { Site } from "./failover";
+import { Configuration } from "../../core/configuration.ts";
+import { PROBES_LEVEL } from "../../core/level.ts";
+import { cases } from "../cases.ts";
+import { Site } from "./failover.ts";
 
 const { stallMs } = new Configuration(1);
 

@@ -1,13 +1,13 @@
 /** Boards whose leader dies, and boards whose leader lives through loss and stalls: what clients and voters then do. */
 import assert from "node:assert/strict";
-import { EVENT_CANDIDATE, EVENT_LEADER, EVENT_PRE_VOTE } from "../../core/events";
-import { BUILD } from "../../core/raft/data/levels";
-import { DONE } from "../../core/reasons";
-import { CALM } from "../../sim/options/links";
-import { Random } from "../../sim/random";
-import { World } from "../../sim/world/world";
-import { SimulatedClient } from "../core/client/simulated-client";
-import { ask, leaderOf, OPTIONS, started } from "../core/replica/asked-world";
+import { EVENT_CANDIDATE, EVENT_LEADER, EVENT_PRE_VOTE } from "../../core/events.ts";
+import { BUILD } from "../../core/raft/data/levels.ts";
+import { DONE } from "../../core/reasons.ts";
+import { CALM } from "../../sim/options/links.ts";
+import { Random } from "../../sim/random.ts";
+import { World } from "../../sim/world/world.ts";
+import { SimulatedClient } from "../core/client/simulated-client.ts";
+import { ask, leaderOf, OPTIONS, started } from "../core/replica/asked-world.ts";
 
 /** A flash chip's typical times, and a network like a good Wi-Fi. */
 const PROGRAM_MS = 1;

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
-import { PROFILE_M } from "../../core/limits";
-import { NODE_CIPHER } from "../../platform/node/drivers/cipher";
-import { Invariants } from "../../sim/checks/invariants";
-import { Attacker } from "../../sim/faults/attacker";
-import { CALM } from "../../sim/options/links";
-import { drawOptions } from "../../sim/options/options";
-import { tryPlacement } from "../../sim/run/placement-trial";
-import { World } from "../../sim/world/world";
+import { PROFILE_M } from "../../core/limits.ts";
+import { NODE_CIPHER } from "../../platform/node/drivers/cipher.ts";
+import { Invariants } from "../../sim/checks/invariants.ts";
+import { Attacker } from "../../sim/faults/attacker.ts";
+import { CALM } from "../../sim/options/links.ts";
+import { drawOptions } from "../../sim/options/options.ts";
+import { tryPlacement } from "../../sim/run/placement-trial.ts";
+import { World } from "../../sim/world/world.ts";
 
 function threeNodes(seed: number, hasJobs = false, more = {}) {
 	return new World({ seed, nodes: 3, limits: PROFILE_M, flashBytes: 512 * 1024, network: CALM, hasJobs, ...more });

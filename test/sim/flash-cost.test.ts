@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { APPENDS, measureFlash } from "../../sim/bench/flash";
+import { APPENDS, measureFlash } from "../../sim/bench/flash.ts";
 
 /** By entries of an append: the most bytes and erases for an entry of 96 bytes. */
 const LIMITS: { readonly [entries: number]: readonly [number, number] } = { 1: [165, 0.04], 8: [130, 0.032] };

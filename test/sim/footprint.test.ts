@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { footprint } from "../../sim/checks/footprint";
+import { footprint } from "../../sim/checks/footprint.ts";
 
 describe("the footprint of a node", () => {
 	it("stays the same when a field comes to name a constant of a module", () => {

@@ -1,13 +1,13 @@
 /** Boards are updated one after another under all faults, in the seeds that have updates. */
 import assert from "node:assert/strict";
-import { Configuration, ROLE_VOTER } from "../../core/configuration";
-import { Updater } from "../../sim/actors/updater";
-import { drawOptions } from "../../sim/options/options";
-import { NEXT_BUILD, NEXT_LEVEL } from "../../sim/world/builds";
-import { NO_SERVICES } from "../../sim/world/services";
-import type { World } from "../../sim/world/world";
-import { reach, seedsUpTo } from "./reach";
-import { buildWorld } from "./updated-world";
+import { Configuration, ROLE_VOTER } from "../../core/configuration.ts";
+import { Updater } from "../../sim/actors/updater.ts";
+import { drawOptions } from "../../sim/options/options.ts";
+import { NEXT_BUILD, NEXT_LEVEL } from "../../sim/world/builds.ts";
+import { NO_SERVICES } from "../../sim/world/services.ts";
+import type { World } from "../../sim/world/world.ts";
+import { reach, seedsUpTo } from "./reach.ts";
+import { buildWorld } from "./updated-world.ts";
 
 const RUNS = 40;
 

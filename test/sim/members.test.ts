@@ -1,9 +1,9 @@
 /** Whole replicas whose members join and leave under faults, with all invariants; the seeds are the simulator's own. */
 import assert from "node:assert/strict";
-import { Configuration, ROLE_LEARNER, ROLE_NONE, ROLE_VOTER, ROLE_WITNESS } from "../../core/configuration";
-import { drawOptions } from "../../sim/options/options";
-import { isMajority } from "../../sim/world/electorate";
-import { reach, seedsUpTo } from "./reach";
+import { Configuration, ROLE_LEARNER, ROLE_NONE, ROLE_VOTER, ROLE_WITNESS } from "../../core/configuration.ts";
+import { drawOptions } from "../../sim/options/options.ts";
+import { isMajority } from "../../sim/world/electorate.ts";
+import { reach, seedsUpTo } from "./reach.ts";
 
 const SEEDS = 80;
 

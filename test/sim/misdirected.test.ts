@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { SimulatedFlash } from "../../sim/flash/simulated-flash";
-import { Random } from "../../sim/random";
+import { SimulatedFlash } from "../../sim/flash/simulated-flash.ts";
+import { Random } from "../../sim/random.ts";
 
 describe("a misdirected program of the simulated flash", () => {
 	it("avoids a sector whose erase was cut off, where it would count as the journal's mistake", () => {

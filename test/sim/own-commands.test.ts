@@ -1,16 +1,16 @@
 /** A command to a state machine of one's own is applied once, in whole replicas with the production client. */
 import assert from "node:assert/strict";
-import { crc32c } from "../../core/bytes";
-import { PROFILE_A, PROFILE_M, PROFILE_S } from "../../core/limits";
-import { BUSY, DONE, FORBIDDEN, KEY_NOT_FOUND, OUTCOME_UNKNOWN, REQUEST_TOO_LARGE } from "../../core/reasons";
-import { readSurvivor } from "../../core/replica/recover";
-import { configurationOf } from "../../host/exports/replica-state";
-import { CALM } from "../../sim/options/links";
-import { Random } from "../../sim/random";
-import { clientAddress } from "../../sim/world/client-end";
-import type { SimulatedNode } from "../../sim/world/world";
-import { commandOf, STATE_BYTES_MAX, Tally } from "./tally";
-import { TallySite, tallyOf } from "./tally-site";
+import { crc32c } from "../../core/bytes.ts";
+import { PROFILE_A, PROFILE_M, PROFILE_S } from "../../core/limits.ts";
+import { BUSY, DONE, FORBIDDEN, KEY_NOT_FOUND, OUTCOME_UNKNOWN, REQUEST_TOO_LARGE } from "../../core/reasons.ts";
+import { readSurvivor } from "../../core/replica/recover.ts";
+import { configurationOf } from "../../host/exports/replica-state.ts";
+import { CALM } from "../../sim/options/links.ts";
+import { Random } from "../../sim/random.ts";
+import { clientAddress } from "../../sim/world/client-end.ts";
+import type { SimulatedNode } from "../../sim/world/world.ts";
+import { commandOf, STATE_BYTES_MAX, Tally } from "./tally.ts";
+import { TallySite, tallyOf } from "./tally-site.ts";
 
 const LOSSY = { ...CALM, lossPermille: 200, duplicatePermille: 50, replayPermille: 20, replayMsMax: 30_000 };
 const OFTEN = { ...PROFILE_A, snapshotEvery: PROFILE_A.logEntries };

@@ -1,6 +1,6 @@
 /** Fixed seeds show that the simulator reaches its situations. Looking for bugs is left to the sweeps of new seeds. */
-import { drawOptions, type Overrides } from "../../sim/options/options";
-import { type Report, simulate } from "../../sim/run/run";
+import { drawOptions, type Overrides } from "../../sim/options/options.ts";
+import { type Report, simulate } from "../../sim/run/run.ts";
 
 type Counts = Omit<Report, "history">;
 /** Adds a count up over the runs so far. */

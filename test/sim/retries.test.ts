@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { CLOSE, PUT } from "../../core/command";
-import { DONE, OUTCOME_UNKNOWN } from "../../core/reasons";
-import { runRetries, WriteOrder } from "../../sim/run/retries";
-import type { World } from "../../sim/world/world";
+import { CLOSE, PUT } from "../../core/command.ts";
+import { DONE, OUTCOME_UNKNOWN } from "../../core/reasons.ts";
+import { runRetries, WriteOrder } from "../../sim/run/retries.ts";
+import type { World } from "../../sim/world/world.ts";
 
 describe("writes that clients repeat on a bad network", () => {
 	it("are applied at most once, and once if they are acknowledged (npm run check -- retries has a million)", () => {

@@ -1,6 +1,6 @@
 /** Runs seeds in its own process: prints how each one ends, then a line about the process itself. */
 import { GCProfiler } from "node:v8";
-import { perform } from "../../scripts/verify/sim-xs/program";
+import { perform } from "../../scripts/verify/sim-xs/program.ts";
 
 const profiler = new GCProfiler();
 profiler.start();

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { FAULTS } from "../../sim/options/names";
-import { drawOptions } from "../../sim/options/options";
-import { simulate } from "../../sim/run/run";
-import { reach, seedsUpTo } from "./reach";
+import { FAULTS } from "../../sim/options/names.ts";
+import { drawOptions } from "../../sim/options/options.ts";
+import { simulate } from "../../sim/run/run.ts";
+import { reach, seedsUpTo } from "./reach.ts";
 
 describe("runs of the simulator", () => {
 	it("install snapshots within 30 seeds in which some members keep their keys on flash", () =>

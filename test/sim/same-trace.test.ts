@@ -1,11 +1,9 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
-import { fileURLToPath, pathToFileURL } from "node:url";
-import { ROOT } from "../../host/paths";
+import { fileURLToPath } from "node:url";
+import { ROOT } from "../../host/paths.ts";
 
-const TSX = pathToFileURL(createRequire(import.meta.url).resolve("tsx")).href;
 const SEEDS = ["3", "5", "71"];
 
 interface Place {
@@ -23,7 +21,7 @@ interface Circumstances {
 
 function run({ environment, flags, folder }: Place): { ends: string[]; circumstances: Circumstances } {
 	const program = fileURLToPath(new URL("run-child.ts", import.meta.url));
-	const output = execFileSync("node", [...flags, "--import", TSX, program, ...SEEDS], {
+	const output = execFileSync("node", [...flags, program, ...SEEDS], {
 		cwd: folder,
 		env: { ...process.env, ...environment },
 		encoding: "utf8",

@@ -1,18 +1,18 @@
 /** Services beside writes, and reads at the leader: they happen, they hold, and their checks can fail. */
 import assert from "node:assert/strict";
-import type { Call } from "../../core/client/call";
-import { EVENT_LEADER } from "../../core/events";
-import { DONE } from "../../core/reasons";
-import { Leases } from "../../sim/checks/leases";
-import { Ledger } from "../../sim/checks/ledger";
-import { LocalReads } from "../../sim/checks/local-reads";
-import type { Operation } from "../../sim/history/history";
-import { CALM } from "../../sim/options/links";
-import { drawOptions, type Overrides } from "../../sim/options/options";
-import type { NodeQuestion } from "../../sim/world/client";
-import { NO_SERVICES, type Services } from "../../sim/world/services";
-import { World } from "../../sim/world/world";
-import { reach, seedsUpTo } from "./reach";
+import type { Call } from "../../core/client/call.ts";
+import { EVENT_LEADER } from "../../core/events.ts";
+import { DONE } from "../../core/reasons.ts";
+import { Leases } from "../../sim/checks/leases.ts";
+import { Ledger } from "../../sim/checks/ledger.ts";
+import { LocalReads } from "../../sim/checks/local-reads.ts";
+import type { Operation } from "../../sim/history/history.ts";
+import { CALM } from "../../sim/options/links.ts";
+import { drawOptions, type Overrides } from "../../sim/options/options.ts";
+import type { NodeQuestion } from "../../sim/world/client.ts";
+import { NO_SERVICES, type Services } from "../../sim/world/services.ts";
+import { World } from "../../sim/world/world.ts";
+import { reach, seedsUpTo } from "./reach.ts";
 
 function reachServices(seeds: number, overrides: Overrides, demand: (sum: Services) => void): void {
 	reach(seedsUpTo(seeds), overrides, (sumOf) => {

@@ -1,9 +1,9 @@
 /** The stories of the page. Each checks its own words (sim/stories/stage.ts). */
 import assert from "node:assert/strict";
-import { Run } from "../../sim/run/run";
-import { Stage, stageOptions } from "../../sim/stories/stage";
-import { type Story, TITLES } from "../../sim/stream/titles";
-import { recorded } from "./recorded";
+import { Run } from "../../sim/run/run.ts";
+import { Stage, stageOptions } from "../../sim/stories/stage.ts";
+import { type Story, TITLES } from "../../sim/stream/titles.ts";
+import { recorded } from "./recorded.ts";
 
 describe("the story", () => {
 	for (const story of Object.keys(TITLES) as Story[])

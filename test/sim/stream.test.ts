@@ -1,15 +1,15 @@
 /** The stream of a run, the faults of the palette in it, and links to it. */
 import assert from "node:assert/strict";
-import { Timeline } from "../../host/page/browser/timeline";
-import { parse } from "../../scripts/verify/sim/command-line";
-import { commandOf } from "../../sim/options/command";
-import { drawOptions, type Overrides } from "../../sim/options/options";
-import type { PaletteFault } from "../../sim/options/palette";
-import { Run } from "../../sim/run/run";
-import { recordRun } from "../../sim/stories/record";
-import { linkText, PLAYGROUND, parseLink } from "../../sim/stream/link";
-import { textOf } from "../../sim/stream/views";
-import { recorded } from "./recorded";
+import { Timeline } from "../../host/page/browser/timeline.ts";
+import { parse } from "../../scripts/verify/sim/command-line.ts";
+import { commandOf } from "../../sim/options/command.ts";
+import { drawOptions, type Overrides } from "../../sim/options/options.ts";
+import type { PaletteFault } from "../../sim/options/palette.ts";
+import { Run } from "../../sim/run/run.ts";
+import { recordRun } from "../../sim/stories/record.ts";
+import { linkText, PLAYGROUND, parseLink } from "../../sim/stream/link.ts";
+import { textOf } from "../../sim/stream/views.ts";
+import { recorded } from "./recorded.ts";
 
 const [STRIKE_MS, END_MS] = [5000, 7999];
 

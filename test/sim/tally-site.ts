@@ -1,16 +1,16 @@
 /** Members that run a `Tally`, clients that send it commands, and the history of those. */
 import assert from "node:assert/strict";
-import type { Call } from "../../core/client/call";
-import { propose } from "../../core/client/commands";
-import { PROFILE_A } from "../../core/limits";
-import { DONE } from "../../core/reasons";
-import { configurationOf } from "../../host/exports/replica-state";
-import { History, hexOf } from "../../sim/history/history";
-import { judge } from "../../sim/history/linearizability";
-import { CALM } from "../../sim/options/links";
-import { ClientEnd, clientAddress } from "../../sim/world/client-end";
-import { type SimulatedNode, World, type WorldOptions } from "../../sim/world/world";
-import { commandOf, NAME_BYTES, Tally } from "./tally";
+import type { Call } from "../../core/client/call.ts";
+import { propose } from "../../core/client/commands.ts";
+import { PROFILE_A } from "../../core/limits.ts";
+import { DONE } from "../../core/reasons.ts";
+import { configurationOf } from "../../host/exports/replica-state.ts";
+import { History, hexOf } from "../../sim/history/history.ts";
+import { judge } from "../../sim/history/linearizability.ts";
+import { CALM } from "../../sim/options/links.ts";
+import { ClientEnd, clientAddress } from "../../sim/world/client-end.ts";
+import { type SimulatedNode, World, type WorldOptions } from "../../sim/world/world.ts";
+import { commandOf, NAME_BYTES, Tally } from "./tally.ts";
 
 const CLIENT_LIMITS = { reads: 64, requestBytes: 1280 };
 

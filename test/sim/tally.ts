@@ -2,11 +2,11 @@
  * A state machine of one's own that counts its commands, so that each copy shows. It answers as a store with one key
  * would, to which each command puts its name. So the simulator's checker can judge its history.
  */
-import { crc32c } from "../../core/bytes";
-import { ENTRY_COMMAND } from "../../core/entry";
-import { BAD_REQUEST, DONE } from "../../core/reasons";
-import { Reply } from "../../core/reply";
-import type { StateMachine } from "../../core/state-machine";
+import { crc32c } from "../../core/bytes.ts";
+import { ENTRY_COMMAND } from "../../core/entry.ts";
+import { BAD_REQUEST, DONE } from "../../core/reasons.ts";
+import { Reply } from "../../core/reply.ts";
+import type { StateMachine } from "../../core/state-machine.ts";
 
 /** By profile, as docs/state-machine.md has promised it since 0.8.0. */
 export const STATE_BYTES_MAX = { S: 19_785, A: 23_881, M: 44_361 };

@@ -1,9 +1,9 @@
 /** Three boards without faults. Only the leader has an updated build. */
 import assert from "node:assert/strict";
-import { PROFILE_S } from "../../core/limits";
-import { CALM } from "../../sim/options/links";
-import { NEXT_BUILD } from "../../sim/world/builds";
-import { World } from "../../sim/world/world";
+import { PROFILE_S } from "../../core/limits.ts";
+import { CALM } from "../../sim/options/links.ts";
+import { NEXT_BUILD } from "../../sim/world/builds.ts";
+import { World } from "../../sim/world/world.ts";
 
 export function buildWorld(): World {
 	const world = new World({ seed: 3, nodes: 3, limits: PROFILE_S, flashBytes: 256 * 1024, network: CALM });

@@ -1,5 +1,5 @@
 /** A digest of many verdicts with all their words: equal on every engine. */
-import { compare } from "../../sim/history/agreement";
+import { compare } from "../../sim/history/agreement.ts";
 
 const SEEDS = 60;
 

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { measureWaits } from "../../sim/bench/waits";
+import { measureWaits } from "../../sim/bench/waits.ts";
 
 describe("a full node that takes snapshots under load", () => {
 	it("lets no command wait for longer than two sector erases", () => {

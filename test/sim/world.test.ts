@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { Command, PUT, REGISTER } from "../../core/command";
-import { PROFILE_M } from "../../core/limits";
-import { CALM } from "../../sim/options/links";
-import { World } from "../../sim/world/world";
+import { Command, PUT, REGISTER } from "../../core/command.ts";
+import { PROFILE_M } from "../../core/limits.ts";
+import { CALM } from "../../sim/options/links.ts";
+import { World } from "../../sim/world/world.ts";
 
 function world(seed: number): World {
 	const made = new World({

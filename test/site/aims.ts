@@ -1,7 +1,7 @@
 /** Sites that aim many faults at one feature, for `pumps` and `machines`. */
-import { Dice } from "./dice";
-import { drawChargers, drawPlan, type FaultName, type Plan } from "./plan";
-import type { Night } from "./timetable";
+import { Dice } from "./dice.ts";
+import { drawChargers, drawPlan, type FaultName, type Plan } from "./plan.ts";
+import type { Night } from "./timetable.ts";
 
 const HARD_FAULTS: readonly FaultName[] = ["hang", "blackout", "takeover", "ordinary", "ordinary", "ordinary"];
 

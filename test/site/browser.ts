@@ -1,11 +1,11 @@
 /** The boards' page, open in the owner's browser. Like the real page, it asks another board if one fails. */
-import type { State } from "../../application/page/protocol";
-import { readingOf } from "../../host/page/browser/overview/readings";
-import { siteOf } from "../../host/page/browser/overview/site";
-import { boardsOf, keysOf } from "../../host/page/browser/overview/state";
-import { summaryOf } from "../../host/page/browser/overview/summary";
-import type { Board } from "../../host/testing/board";
-import { subjectOf } from "./phone";
+import type { State } from "../../application/page/protocol.ts";
+import { readingOf } from "../../host/page/browser/overview/readings.ts";
+import { siteOf } from "../../host/page/browser/overview/site.ts";
+import { boardsOf, keysOf } from "../../host/page/browser/overview/state.ts";
+import { summaryOf } from "../../host/page/browser/overview/summary.ts";
+import type { Board } from "../../host/testing/board.ts";
+import { subjectOf } from "./phone.ts";
 
 /** Times are in steps of the world, which take 100 ms. */
 const PAUSE_STEPS = 40;

@@ -1,11 +1,11 @@
 /** `npm run check -- site-comparison`: runs the same bad nights with the last release and with today's firmware. */
 import { availableParallelism } from "node:os";
-import { npmCommand } from "../../host/terminal/npm-command";
-import { checkOut } from "../release/builds";
-import { LAST_RELEASE } from "../stored/releases";
-import { setbacks } from "./comparison";
-import { drawNightPlan, NIGHT_EVERY } from "./plan";
-import { forEachSeed, seedsFrom } from "./sweep";
+import { npmCommand } from "../../host/terminal/npm-command.ts";
+import { checkOut } from "../release/builds.ts";
+import { LAST_RELEASE } from "../stored/releases.ts";
+import { setbacks } from "./comparison.ts";
+import { drawNightPlan, NIGHT_EVERY } from "./plan.ts";
+import { forEachSeed, seedsFrom } from "./sweep.ts";
 
 const { commit, jobs, log, seed, seeds } = npmCommand(
 	"check -- site-comparison",

@@ -1,7 +1,7 @@
 /** Lets two firmwares live through the same night, and says where the later one is clearly worse. */
-import { PATIENCE_MS } from "./owner";
-import type { Plan } from "./plan";
-import type { Outcome } from "./run";
+import { PATIENCE_MS } from "./owner.ts";
+import type { Plan } from "./plan.ts";
+import type { Outcome } from "./run.ts";
 
 /** An alarm that returns sooner needs no post of its own. */
 const GAP_SECONDS = 150;

@@ -1,10 +1,10 @@
 /** The manual's compressor on a Wi-Fi that keeps falling silent, as in home-assistant/core#61050. */
 import assert from "node:assert/strict";
-import { outputReading } from "../../application/record/value";
-import { keysOf } from "../../host/page/browser/overview/state";
-import { Boards } from "../../host/testing/boards";
-import { askPage, tokensFor } from "../../host/testing/page";
-import type { Kit } from "./program";
+import { outputReading } from "../../application/record/value.ts";
+import { keysOf } from "../../host/page/browser/overview/state.ts";
+import { Boards } from "../../host/testing/boards.ts";
+import { askPage, tokensFor } from "../../host/testing/page.ts";
+import type { Kit } from "./program.ts";
 
 const MINUTE_MS = 60_000;
 const program = new URL("./site.program.js", import.meta.url);

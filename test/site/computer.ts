@@ -9,13 +9,13 @@ import os from "node:os";
 import { join } from "node:path";
 import { compileFunction } from "node:vm";
 import { buildSync } from "esbuild";
-import type { main } from "../../host/cli/main";
-import { ROOT } from "../../host/paths";
-import type { Datagram } from "../../host/testing/esp32/air";
-import type { Chip } from "../../host/testing/esp32/chip";
-import type { TestNetwork } from "../../host/testing/network";
-import { addressName, addressNumber } from "../../platform/node/drivers/network";
-import type { Random } from "../../sim/random";
+import type { main } from "../../host/cli/main.ts";
+import { ROOT } from "../../host/paths.ts";
+import type { Datagram } from "../../host/testing/esp32/air.ts";
+import type { Chip } from "../../host/testing/esp32/chip.ts";
+import type { TestNetwork } from "../../host/testing/network.ts";
+import { addressName, addressNumber } from "../../platform/node/drivers/network.ts";
+import type { Random } from "../../sim/random.ts";
 
 interface Timer {
 	readonly dueMs: number;
@@ -40,7 +40,7 @@ function bundle(): string {
 		// Commander must see the simulated environment. The other libraries serve commands that no operator needs here.
 		packages: "external",
 		alias: { commander: realModule.resolve("commander") },
-		external: ["*/serial-port"],
+		external: ["*/serial-port.ts"],
 		define: { "import.meta.dirname": JSON.stringify(join(ROOT, "host")) },
 	}).outputFiles[0].text;
 }
@@ -198,7 +198,7 @@ export class Computer {
 			os: { ...os, networkInterfaces: () => ({ wifi: [{ family: "IPv4", address: this.address }] }) },
 			perf_hooks: { performance: { now: () => network.nowMs } },
 			process: { ...process, env: this.environment, on: this.signals.on.bind(this.signals) },
-			"serial-port": { SerialPort },
+			"serial-port.ts": { SerialPort },
 			"timers/promises": { setTimeout: this.#sleep.bind(this) },
 		};
 	}

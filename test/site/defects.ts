@@ -1,7 +1,7 @@
 /** What makes a board that is alive unfit for its jobs. */
-import { RESETS } from "../../core/text/resets";
-import type { Board } from "../../host/testing/board";
-import type { Health } from "./health";
+import { RESETS } from "../../core/text/resets.ts";
+import type { Board } from "../../host/testing/board.ts";
+import type { Health } from "./health.ts";
 
 export const DEFECTS = ["dead sensor", "stuck load", "ended loop", "hung loop", "brown-out"] as const;
 export type Defect = (typeof DEFECTS)[number];

@@ -1,5 +1,5 @@
 /** The random choices of a site. */
-import { Random } from "../../sim/random";
+import { Random } from "../../sim/random.ts";
 
 export class Dice extends Random {
 	/** Each part of a run has dice of its own, so that a change of one part leaves the others as they were. */

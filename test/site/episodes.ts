@@ -1,6 +1,6 @@
 /** What a bad night begins with: a run of events that chance alone would seldom bring together. */
-import type { Dice } from "./dice";
-import { lasting, outageNear, recurring, type Spell } from "./spells";
+import type { Dice } from "./dice.ts";
+import { lasting, outageNear, recurring, type Spell } from "./spells.ts";
 
 /** The smoke detector is sensor 0, and the rooms follow. */
 interface Cast {

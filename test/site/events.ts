@@ -1,15 +1,15 @@
 /** The promise about the list of events. It keeps a history of the site, and holds each new event against it. */
-import { EVENTS, linesIn, serialOf, textOfLine } from "../../application/events/lines";
-import type { ProblemList } from "../../application/problems/list";
-import { Reporter } from "../../application/problems/reporter";
-import { DRIFT_PER_MILLE } from "../../core/configuration";
-import { RESET_POWER_ON, RESETS } from "../../core/text/resets";
-import { eventLinesAmong, eventsIn, type SiteEvent } from "../../host/entities/events";
-import type { Board } from "../../host/testing/board";
-import type { Boards } from "../../host/testing/boards";
-import type { Judge, SitePromise } from "./judge";
-import { subjectOf } from "./phone";
-import { OLD_BOARD, STEP_MS, type World } from "./world";
+import { EVENTS, linesIn, serialOf, textOfLine } from "../../application/events/lines.ts";
+import type { ProblemList } from "../../application/problems/list.ts";
+import { Reporter } from "../../application/problems/reporter.ts";
+import { DRIFT_PER_MILLE } from "../../core/configuration.ts";
+import { RESET_POWER_ON, RESETS } from "../../core/text/resets.ts";
+import { eventLinesAmong, eventsIn, type SiteEvent } from "../../host/entities/events.ts";
+import type { Board } from "../../host/testing/board.ts";
+import type { Boards } from "../../host/testing/boards.ts";
+import type { Judge, SitePromise } from "./judge.ts";
+import { subjectOf } from "./phone.ts";
+import { OLD_BOARD, STEP_MS, type World } from "./world.ts";
 
 /** A board looks once a second, rounds to seconds, and may have got the time over a slow link. */
 const SLACK_MS = 4000;

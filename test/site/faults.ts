@@ -1,14 +1,14 @@
 /** The faults of a site: those of `tryFaults`, and others that last longer or hit harder. */
-import { LOG_SECTOR } from "../../core/journal/medium/layout";
-import type { Board, Link } from "../../host/testing/board";
-import type { Boards } from "../../host/testing/boards";
-import { HOUR_MS } from "../../host/testing/faults/duration";
-import { cutOff, KINDS, powerCut, ROUTER_OUTAGE, strike, TAKEOVER } from "../../host/testing/faults/kinds";
-import type { Stage } from "../../host/testing/faults/stage";
-import { DEFECTS } from "./defects";
-import type { Dice } from "./dice";
-import type { FaultName } from "./plan";
-import { PINS, STEP_MS, type World } from "./world";
+import { LOG_SECTOR } from "../../core/journal/medium/layout.ts";
+import type { Board, Link } from "../../host/testing/board.ts";
+import type { Boards } from "../../host/testing/boards.ts";
+import { HOUR_MS } from "../../host/testing/faults/duration.ts";
+import { cutOff, KINDS, powerCut, ROUTER_OUTAGE, strike, TAKEOVER } from "../../host/testing/faults/kinds.ts";
+import type { Stage } from "../../host/testing/faults/stage.ts";
+import { DEFECTS } from "./defects.ts";
+import type { Dice } from "./dice.ts";
+import type { FaultName } from "./plan.ts";
+import { PINS, STEP_MS, type World } from "./world.ts";
 
 export type SiteFault = (stage: Stage, dice: Dice, world: World) => Promise<void>;
 

@@ -1,11 +1,11 @@
 /** What a site promises about boards that are alive, but cannot do their job (defects.ts). */
-import type { Boards } from "../../host/testing/boards";
-import { RETURN_MS } from "./defects";
-import { FALLING_MS } from "./garage";
-import type { SitePromise } from "./judge";
-import { isNewsOwed, PATIENCE_MS } from "./owner";
-import { unfitnessOf } from "./truth";
-import { NOTICE_MS, PINS, type World } from "./world";
+import type { Boards } from "../../host/testing/boards.ts";
+import { RETURN_MS } from "./defects.ts";
+import { FALLING_MS } from "./garage.ts";
+import type { SitePromise } from "./judge.ts";
+import { isNewsOwed, PATIENCE_MS } from "./owner.ts";
+import { unfitnessOf } from "./truth.ts";
+import { NOTICE_MS, PINS, type World } from "./world.ts";
 
 const SECOND = 1000;
 const THREE_ELECTIONS = 7200;

@@ -1,6 +1,6 @@
 /** Cars that follow their limit slowly or not at all, and a house with a meter, behind one or three phases. */
-import type { Dice } from "./dice";
-import type { Plan } from "./plan";
+import type { Dice } from "./dice.ts";
+import type { Plan } from "./plan.ts";
 
 export const FUSE_AMPERES = 32;
 /** A lower total holds after the default lease and the default `followSeconds`. */

@@ -1,8 +1,8 @@
 /** What the faults have done to each board. The promises take their conditions from here. */
-import { RESET_POWER_ON, RESETS } from "../../core/text/resets";
-import type { Board } from "../../host/testing/board";
-import type { Boards } from "../../host/testing/boards";
-import { HOUR_MS } from "../../host/testing/faults/duration";
+import { RESET_POWER_ON, RESETS } from "../../core/text/resets.ts";
+import type { Board } from "../../host/testing/board.ts";
+import type { Boards } from "../../host/testing/boards.ts";
+import { HOUR_MS } from "../../host/testing/faults/duration.ts";
 
 /** Erasing flash blocks a board for less. */
 const HANG_MS = 450;

@@ -1,7 +1,7 @@
 /** An hour meter on each pin of a machine, to compare with the machine's record. */
-import type { OutputRecord } from "../../application/recipes/all";
-import type { Board } from "../../host/testing/board";
-import type { Health } from "./health";
+import type { OutputRecord } from "../../application/recipes/all.ts";
+import type { Board } from "../../host/testing/board.ts";
+import type { Health } from "./health.ts";
 
 /** A minute, and the lease in which a board may fail to store it. */
 const UNSAVED_MS = 66_000;

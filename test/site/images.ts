@@ -1,8 +1,8 @@
 /** Gives a board two slots for its firmware, so that it can try an image, and go back to the one before. */
-import type { Board } from "../../host/testing/board";
-import { checkOut } from "../release/builds";
-import { Slots } from "../release/slots";
-import { LAST_RELEASE } from "../stored/releases";
+import type { Board } from "../../host/testing/board.ts";
+import { checkOut } from "../release/builds.ts";
+import { Slots } from "../release/slots.ts";
+import { LAST_RELEASE } from "../stored/releases.ts";
 
 /** The number of the image with the last release. The others differ only in their numbers. */
 export const OLD_IMAGE = 1;

@@ -1,7 +1,7 @@
 /** Keeps the times for the checks of promises.ts, so that those need no state. */
-import type { Boards } from "../../host/testing/boards";
-import { seconds } from "../../host/testing/faults/duration";
-import { STEP_MS, type World } from "./world";
+import type { Boards } from "../../host/testing/boards.ts";
+import { seconds } from "../../host/testing/faults/duration.ts";
+import { STEP_MS, type World } from "./world.ts";
 
 export interface SitePromise {
 	readonly sentence: string;

@@ -1,13 +1,13 @@
 /** Boards with the real firmware of the last release share a site with today's. The site's promises are checked meanwhile. */
 import assert from "node:assert/strict";
-import { SENDERS } from "../../application/alerts/records";
-import { LOOK_MS } from "../../application/runtime/runtime";
-import { checkOut, inHistory } from "../release/builds";
-import { LAST_RELEASE } from "../stored/releases";
-import { scriptedNight } from "./aims";
-import type { Operator } from "./operator";
-import { drawLife } from "./plan";
-import { runSite } from "./run";
+import { SENDERS } from "../../application/alerts/records.ts";
+import { LOOK_MS } from "../../application/runtime/runtime.ts";
+import { checkOut, inHistory } from "../release/builds.ts";
+import { LAST_RELEASE } from "../stored/releases.ts";
+import { scriptedNight } from "./aims.ts";
+import type { Operator } from "./operator.ts";
+import { drawLife } from "./plan.ts";
+import { runSite } from "./run.ts";
 
 async function updateAndReturn({ stage, world }: Operator): Promise<void> {
 	const { boards } = stage;

@@ -1,14 +1,14 @@
 /** What happens to the mixer's faults (mixer.ts), and what a site promises about them. */
-import type { Board } from "../../host/testing/board";
-import { powerCut, strike } from "../../host/testing/faults/kinds";
-import { RETURN_MS } from "./defects";
-import type { Dice } from "./dice";
-import { FAULTS, victims } from "./faults";
-import { hasRoomForJobs, takeoverMsOf } from "./fitness";
-import { type Images, NEW_IMAGES, OLD_IMAGE } from "./images";
-import type { SitePromise } from "./judge";
-import type { Operator } from "./operator";
-import { PINS } from "./world";
+import type { Board } from "../../host/testing/board.ts";
+import { powerCut, strike } from "../../host/testing/faults/kinds.ts";
+import { RETURN_MS } from "./defects.ts";
+import type { Dice } from "./dice.ts";
+import { FAULTS, victims } from "./faults.ts";
+import { hasRoomForJobs, takeoverMsOf } from "./fitness.ts";
+import { type Images, NEW_IMAGES, OLD_IMAGE } from "./images.ts";
+import type { SitePromise } from "./judge.ts";
+import type { Operator } from "./operator.ts";
+import { PINS } from "./world.ts";
 
 const SECOND = 1000;
 /** A board without a fault has started by then, even after its longest backoff. */

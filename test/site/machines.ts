@@ -1,8 +1,8 @@
 /** `npm run check -- machines`: sites that are aimed at rest times, ages and fair shares. */
 import { Option } from "commander";
-import { npmCommand } from "../../host/terminal/npm-command";
-import { AIMS } from "./aims";
-import { seedsFrom, sweep } from "./sweep";
+import { npmCommand } from "../../host/terminal/npm-command.ts";
+import { AIMS } from "./aims.ts";
+import { seedsFrom, sweep } from "./sweep.ts";
 
 const CASES = {
 	"cold-room": { seeds: 2000, figures: ["starts", "knownAges"] },

@@ -1,10 +1,10 @@
 /** `npm run check -- site`: draws whole sites, and checks their promises. */
 import { availableParallelism } from "node:os";
-import { npmCommand } from "../../host/terminal/npm-command";
-import { duration } from "../../host/testing/faults/duration";
-import { checkOut } from "../release/builds";
-import { drawLife } from "./plan";
-import { seedsFrom, sweep } from "./sweep";
+import { npmCommand } from "../../host/terminal/npm-command.ts";
+import { duration } from "../../host/testing/faults/duration.ts";
+import { checkOut } from "../release/builds.ts";
+import { drawLife } from "./plan.ts";
+import { seedsFrom, sweep } from "./sweep.ts";
 
 const { commit, jobs, log, machines, mixed, nights, seed, seeds } = npmCommand(
 	"check -- site",

@@ -1,15 +1,15 @@
 /** How the boiler's program fails (boiler.ts), and what a site promises all the same. */
-import type { Board } from "../../host/testing/board";
-import { cutOff, strike } from "../../host/testing/faults/kinds";
-import type { Stage } from "../../host/testing/faults/stage";
-import { BAD_MODE, MODE } from "./boiler";
-import { FAULTS, type SiteFault, victims } from "./faults";
-import { hasRoomForJobs, takeoverMsOf } from "./fitness";
-import type { SitePromise } from "./judge";
-import { isNewsOwed, PATIENCE_MS } from "./owner";
-import { wordsFor } from "./phone";
-import type { MistakeName } from "./plan";
-import { PINS, STEP_MS, type World } from "./world";
+import type { Board } from "../../host/testing/board.ts";
+import { cutOff, strike } from "../../host/testing/faults/kinds.ts";
+import type { Stage } from "../../host/testing/faults/stage.ts";
+import { BAD_MODE, MODE } from "./boiler.ts";
+import { FAULTS, type SiteFault, victims } from "./faults.ts";
+import { hasRoomForJobs, takeoverMsOf } from "./fitness.ts";
+import type { SitePromise } from "./judge.ts";
+import { isNewsOwed, PATIENCE_MS } from "./owner.ts";
+import { wordsFor } from "./phone.ts";
+import type { MistakeName } from "./plan.ts";
+import { PINS, STEP_MS, type World } from "./world.ts";
 
 const SECOND = 1000;
 /** A call fails after this time. */

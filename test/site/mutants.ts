@@ -2,14 +2,14 @@
 import { cpSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { ROOT } from "../../host/paths";
-import { applyEdits } from "../../scripts/verify/mutants/edit";
-import type { Edit } from "../../scripts/verify/mutants/mutant";
-import { readSources } from "../../scripts/verify/mutants/sources";
-import type { Defect } from "./defects";
-import type { Plan } from "./plan";
-import { lasting, type Spell } from "./spells";
-import type { Night } from "./timetable";
+import { ROOT } from "../../host/paths.ts";
+import { applyEdits } from "../../scripts/verify/mutants/edit.ts";
+import type { Edit } from "../../scripts/verify/mutants/mutant.ts";
+import { readSources } from "../../scripts/verify/mutants/sources.ts";
+import type { Defect } from "./defects.ts";
+import type { Plan } from "./plan.ts";
+import { lasting, type Spell } from "./spells.ts";
+import type { Night } from "./timetable.ts";
 
 const SMOKE: Spell = ["alarm", 0, 0, 999];
 const TWO_DOORS = { rooms: 2, hasLongNames: false, areOfHolder: false, smokeBoard: 1, site: { warmUpMs: 0 } } as const;

@@ -1,10 +1,10 @@
 /** The owner replaces the router. That comes first in a run, so all later faults hit boards with two networks. */
 import assert from "node:assert/strict";
-import { DONE } from "../../core/reasons";
-import type { Stage } from "../../host/testing/faults/stage";
-import { areTogether, give, giveByCable, NEW, replaceRouter } from "../../scripts/verify/router/replacement";
-import { Dice } from "./dice";
-import type { Plan } from "./plan";
+import { DONE } from "../../core/reasons.ts";
+import type { Stage } from "../../host/testing/faults/stage.ts";
+import { areTogether, give, giveByCable, NEW, replaceRouter } from "../../scripts/verify/router/replacement.ts";
+import { Dice } from "./dice.ts";
+import type { Plan } from "./plan.ts";
 
 const JOIN_MS = 120_000;
 

@@ -1,8 +1,8 @@
 /** Lets a site live through the timetable of a bad night. */
-import type { Stage } from "../../host/testing/faults/stage";
-import type { Spell } from "./spells";
-import type { Night } from "./timetable";
-import type { World } from "./world";
+import type { Stage } from "../../host/testing/faults/stage.ts";
+import type { Spell } from "./spells.ts";
+import type { Night } from "./timetable.ts";
+import type { World } from "./world.ts";
 
 function toggle<Item>(set: Set<Item>, item: Item, isIn: boolean): Set<Item> {
 	if (isIn) return set.add(item);

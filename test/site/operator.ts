@@ -2,13 +2,13 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { Board } from "../../host/testing/board";
-import { cutOff, powerCut, strike } from "../../host/testing/faults/kinds";
-import type { Stage } from "../../host/testing/faults/stage";
-import { tokensFor } from "../../host/testing/page";
-import { Computer, serialPortOf } from "./computer";
-import { Dice } from "./dice";
-import type { World } from "./world";
+import type { Board } from "../../host/testing/board.ts";
+import { cutOff, powerCut, strike } from "../../host/testing/faults/kinds.ts";
+import type { Stage } from "../../host/testing/faults/stage.ts";
+import { tokensFor } from "../../host/testing/page.ts";
+import { Computer, serialPortOf } from "./computer.ts";
+import { Dice } from "./dice.ts";
+import type { World } from "./world.ts";
 
 /** Longer than the time limits of any command add up to. */
 const COMMAND_MS = 600_000;

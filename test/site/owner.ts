@@ -1,11 +1,11 @@
 /** What a site promises its owner. The bounds are the owner's, and do not follow from how the boards limit their posts. */
-import type { Board } from "../../host/testing/board";
-import { HOUR_MS } from "../../host/testing/faults/duration";
-import type { Judge, SitePromise } from "./judge";
-import { POSTS_A_DAY } from "./phone";
-import { BEGINS_A_DAY, type Occurrence, type Sensor } from "./sensor";
-import { isAllWell, isCrowded, isHastyOld, isListed, truthOf } from "./truth";
-import { PINS, type World } from "./world";
+import type { Board } from "../../host/testing/board.ts";
+import { HOUR_MS } from "../../host/testing/faults/duration.ts";
+import type { Judge, SitePromise } from "./judge.ts";
+import { POSTS_A_DAY } from "./phone.ts";
+import { BEGINS_A_DAY, type Occurrence, type Sensor } from "./sensor.ts";
+import { isAllWell, isCrowded, isHastyOld, isListed, truthOf } from "./truth.ts";
+import { PINS, type World } from "./world.ts";
 
 const [SECOND, MINUTE] = [1000, 60_000];
 export const PATIENCE_MS = 6 * MINUTE;

@@ -1,5 +1,5 @@
 /** What the boards' page may show, by the page's own words (browser.ts). */
-import type { SitePromise } from "./judge";
+import type { SitePromise } from "./judge.ts";
 
 const SECOND = 1000;
 

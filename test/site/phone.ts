@@ -1,8 +1,8 @@
 /** The server that takes the boards' posts, and what the owner has read of them. */
-import { NO_STATUS, type Post } from "../../application/alerts/post";
-import type { Dice } from "./dice";
-import type { Plan } from "./plan";
-import type { ServerFault } from "./spells";
+import { NO_STATUS, type Post } from "../../application/alerts/post.ts";
+import type { Dice } from "./dice.ts";
+import type { Plan } from "./plan.ts";
+import type { ServerFault } from "./spells.ts";
 
 /** As at ntfy.sh. No run lasts longer than a day. */
 export const POSTS_A_DAY = 250;

@@ -1,8 +1,8 @@
 /** What a seed draws: a site, its program, its world and its faults. */
-import type { Age } from "../old-flash";
-import { Dice } from "./dice";
-import { EPISODES } from "./episodes";
-import { drawNight, type Night } from "./timetable";
+import type { Age } from "../old-flash.ts";
+import { Dice } from "./dice.ts";
+import { EPISODES } from "./episodes.ts";
+import { drawNight, type Night } from "./timetable.ts";
 
 /** The troubles that a program survives only with an option. A site whose program lacks that option avoids the trouble. */
 const CAUSES = ["dropped post", "stubborn car", "dead meter"] as const;

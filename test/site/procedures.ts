@@ -1,12 +1,12 @@
 /** What an operator does to a running site, by the steps of the manual. Each procedure names its page. */
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
-import type { Board } from "../../host/testing/board";
-import { FAULTS, victims } from "./faults";
-import { countUnproven, hasRoomForJobs } from "./fitness";
-import type { Operator } from "./operator";
-import type { ProcedureName } from "./plan";
-import { OLD_BOARD } from "./world";
+import type { Board } from "../../host/testing/board.ts";
+import { FAULTS, victims } from "./faults.ts";
+import { countUnproven, hasRoomForJobs } from "./fitness.ts";
+import type { Operator } from "./operator.ts";
+import type { ProcedureName } from "./plan.ts";
+import { OLD_BOARD } from "./world.ts";
 
 /** @param boards all of them, most often beginning with those whose loss hurts most */
 type Procedure = (operator: Operator, boards: readonly Board[]) => Promise<void>;

@@ -1,14 +1,14 @@
 /** The program of each board: the features that the plan has drawn, as the manual advises to use them. */
 import assert from "node:assert/strict";
 import type Timer from "timer";
-import type { Cluster } from "../../application/cluster";
-import type * as Recipes from "../../application/recipes/all";
-import { BAD_MODE, MODE } from "./boiler";
-import { FUSE_AMPERES, type Garage } from "./garage";
-import { plantedError } from "./health";
-import { LEAK, TOO_HOT } from "./mixer";
-import { ALARM_TEXT } from "./sensor";
-import { HEATERS_AMPERES, heaterAmperes, NOTICE_MS, OLD_BOARD, PINS, SETTING, UNWIRED, type World } from "./world";
+import type { Cluster } from "../../application/cluster.ts";
+import type * as Recipes from "../../application/recipes/all.ts";
+import { BAD_MODE, MODE } from "./boiler.ts";
+import { FUSE_AMPERES, type Garage } from "./garage.ts";
+import { plantedError } from "./health.ts";
+import { LEAK, TOO_HOT } from "./mixer.ts";
+import { ALARM_TEXT } from "./sensor.ts";
+import { HEATERS_AMPERES, heaterAmperes, NOTICE_MS, OLD_BOARD, PINS, SETTING, UNWIRED, type World } from "./world.ts";
 
 export type Kit = typeof Recipes & {
 	readonly cluster: Cluster;

@@ -2,18 +2,18 @@
  * What a site promises. Each check compares the modelled world with what a person can observe: pins, posts, the page, and
  * the wear of the flash.
  */
-import type { Boards } from "../../host/testing/boards";
-import { TRUE_EVENTS } from "./events";
-import { countUnproven, FITNESS_PROMISES, hasRoomForJobs, takeoverMsOf } from "./fitness";
-import { FALLING_MS } from "./garage";
-import type { SitePromise } from "./judge";
-import { LOCKOUT_PROMISES } from "./lockouts";
-import { MISTAKE_PROMISES } from "./mistakes";
-import { OWNERS_PROMISES, PATIENCE_MS, STANDING_IS_TOLD, TRUE_POSTS } from "./owner";
-import { TRUE_PAGE } from "./page";
-import { wordsFor } from "./phone";
-import { endLagMsOf, isHastyOld, isListed, mayBeSetAside, mayBeWarning, truthOf } from "./truth";
-import { HEATERS_AMPERES, heaterAmperes, PINS, STEP_MS, UNWIRED, type World } from "./world";
+import type { Boards } from "../../host/testing/boards.ts";
+import { TRUE_EVENTS } from "./events.ts";
+import { countUnproven, FITNESS_PROMISES, hasRoomForJobs, takeoverMsOf } from "./fitness.ts";
+import { FALLING_MS } from "./garage.ts";
+import type { SitePromise } from "./judge.ts";
+import { LOCKOUT_PROMISES } from "./lockouts.ts";
+import { MISTAKE_PROMISES } from "./mistakes.ts";
+import { OWNERS_PROMISES, PATIENCE_MS, STANDING_IS_TOLD, TRUE_POSTS } from "./owner.ts";
+import { TRUE_PAGE } from "./page.ts";
+import { wordsFor } from "./phone.ts";
+import { endLagMsOf, isHastyOld, isListed, mayBeSetAside, mayBeWarning, truthOf } from "./truth.ts";
+import { HEATERS_AMPERES, heaterAmperes, PINS, STEP_MS, UNWIRED, type World } from "./world.ts";
 
 const [SECOND, MINUTE] = [1000, 60_000];
 export const NO_PUMP = "no pump runs";

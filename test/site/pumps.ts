@@ -3,15 +3,15 @@
  * and there must be one within the lease and three election timeouts after a majority can talk again. With `--sick` or
  * `--failing`, it runs those sites of aims.ts instead.
  */
-import { npmCommand } from "../../host/terminal/npm-command";
-import type { Board } from "../../host/testing/board";
-import { Boards } from "../../host/testing/boards";
-import { RuleBroken, tryQuietly } from "../../host/testing/faults/try-faults";
-import { checkOut } from "../release/builds";
-import { LAST_RELEASE } from "../stored/releases";
-import { AIMS } from "./aims";
-import { format } from "./run";
-import { seedsFrom, sweep } from "./sweep";
+import { npmCommand } from "../../host/terminal/npm-command.ts";
+import type { Board } from "../../host/testing/board.ts";
+import { Boards } from "../../host/testing/boards.ts";
+import { RuleBroken, tryQuietly } from "../../host/testing/faults/try-faults.ts";
+import { checkOut } from "../release/builds.ts";
+import { LAST_RELEASE } from "../stored/releases.ts";
+import { AIMS } from "./aims.ts";
+import { format } from "./run.ts";
+import { seedsFrom, sweep } from "./sweep.ts";
 
 const PIN = 4;
 /** The manual's bound: a lease of four seconds, and three election timeouts. */

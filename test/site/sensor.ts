@@ -1,8 +1,8 @@
 /** The cause of an alarm, its occurrences, and who knows of them. */
-import type { Boards } from "../../host/testing/boards";
-import type { Health } from "./health";
-import type { Message } from "./phone";
-import type { Plan } from "./plan";
+import type { Boards } from "../../host/testing/boards.ts";
+import type { Health } from "./health.ts";
+import type { Message } from "./phone.ts";
+import type { Plan } from "./plan.ts";
 
 export const ALARM_TEXT = "look at it";
 /** An alarm chatters if it begins more often in a day. */

@@ -1,8 +1,8 @@
 /** The step "sites" of `npm test -- --all` tries new seeds. These tests show that its checks can fail. */
 import assert from "node:assert/strict";
-import { SIMULATED_BOARDS } from "../../scripts/verify/source-hash";
-import { trySeeds } from "../cases";
-import { AIMS, machineSite, scriptedNight } from "./aims";
+import { SIMULATED_BOARDS } from "../../scripts/verify/source-hash.ts";
+import { trySeeds } from "../cases.ts";
+import { AIMS, machineSite, scriptedNight } from "./aims.ts";
 import {
 	EPISODE_MUTANTS,
 	FORGOTTEN_FAULT,
@@ -11,12 +11,12 @@ import {
 	NIGHT_MUTANTS,
 	OPERATED_MUTANTS,
 	withMutant,
-} from "./mutants";
-import { BUSY_PATIENCE_MS, FLOOD_POSTS, PATIENCE_MS } from "./owner";
-import { drawLife, drawPlan, type Plan } from "./plan";
-import { remove } from "./procedures";
-import { type RunOptions, runSite } from "./run";
-import type { Spell } from "./spells";
+} from "./mutants.ts";
+import { BUSY_PATIENCE_MS, FLOOD_POSTS, PATIENCE_MS } from "./owner.ts";
+import { drawLife, drawPlan, type Plan } from "./plan.ts";
+import { remove } from "./procedures.ts";
+import { type RunOptions, runSite } from "./run.ts";
+import type { Spell } from "./spells.ts";
 
 const PLAIN_ALARMS = { rooms: 1, hasLongNames: false, areOfHolder: false, smokeBoard: 1, site: undefined };
 

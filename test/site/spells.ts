@@ -1,6 +1,6 @@
 /** The entries of a night's timetable. */
-import type { Defect } from "./defects";
-import type { Dice } from "./dice";
+import type { Defect } from "./defects.ts";
+import type { Dice } from "./dice.ts";
 
 export const SERVER_FAULTS = ["refuses", "times out", "delivers without answering"] as const;
 export type ServerFault = (typeof SERVER_FAULTS)[number];

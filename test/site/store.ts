@@ -1,12 +1,12 @@
 /** Fills and counts a site's keys, through the client of a member. */
-import type { promise } from "../../application/calls/promised";
-import type { Call } from "../../core/client/call";
-import type { Verb } from "../../core/client/recipes/driver";
-import { COUNT_ONLY } from "../../core/range-flags";
-import type { Board } from "../../host/testing/board";
-import type { Boards } from "../../host/testing/boards";
-import { libraryOf } from "../../host/testing/library";
-import { fill } from "../release/site";
+import type { promise } from "../../application/calls/promised.ts";
+import type { Call } from "../../core/client/call.ts";
+import type { Verb } from "../../core/client/recipes/driver.ts";
+import { COUNT_ONLY } from "../../core/range-flags.ts";
+import type { Board } from "../../host/testing/board.ts";
+import type { Boards } from "../../host/testing/boards.ts";
+import { libraryOf } from "../../host/testing/library.ts";
+import { fill } from "../release/site.ts";
 
 function ask<Result>(boards: Boards, via: Board, verb: Verb, result: (call: Call) => Result): Promise<Result> {
 	const begin = libraryOf("A", via.sources)["promise"] as typeof promise;

@@ -1,8 +1,8 @@
 /** Runs many seeds for a command. */
 import { fork } from "node:child_process";
 import { once } from "node:events";
-import type { Plan } from "./plan";
-import { type Outcome, type RunOptions, runSite } from "./run";
+import type { Plan } from "./plan.ts";
+import { type Outcome, type RunOptions, runSite } from "./run.ts";
 
 type Figure = keyof Outcome["figures"];
 

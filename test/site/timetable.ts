@@ -2,9 +2,9 @@
  * A bad night: an episode, and alarms and troubles that overlap. Its timetable is drawn in advance and does not depend
  * on the boards, so two firmwares can live through the same night.
  */
-import { DEFECTS } from "./defects";
-import type { Dice } from "./dice";
-import { lasting, outageNear, recurring, SERVER_FAULTS, type Spell } from "./spells";
+import { DEFECTS } from "./defects.ts";
+import type { Dice } from "./dice.ts";
+import { lasting, outageNear, recurring, SERVER_FAULTS, type Spell } from "./spells.ts";
 
 export type Night = ReturnType<typeof drawNight>;
 

@@ -1,8 +1,8 @@
 /** What is really wrong at a site, by the model of its world. */
-import type { Boards } from "../../host/testing/boards";
-import { HOUR_MS } from "../../host/testing/faults/duration";
-import { RESTARTS } from "./defects";
-import type { Order, World } from "./world";
+import type { Boards } from "../../host/testing/boards.ts";
+import { HOUR_MS } from "../../host/testing/faults/duration.ts";
+import { RESTARTS } from "./defects.ts";
+import type { Order, World } from "./world.ts";
 
 /** A few power cuts are no problem. More of them may be one for so long. */
 function mayListRestarts({ health, nowMs }: World, id: number, hours: number): boolean {

@@ -1,8 +1,8 @@
 /** Today's boards go on from what the program of make-application.ts has stored with a release. */
 import assert from "node:assert/strict";
-import { type Kit, PIN, PROGRAM, Site } from "../release/site";
-import { Golden } from "./golden";
-import { loadBoards } from "./program";
+import { type Kit, PIN, PROGRAM, Site } from "../release/site.ts";
+import { Golden } from "./golden.ts";
+import { loadBoards } from "./program.ts";
 
 /** Boots all boards from the golden files. Board 1, which held the job, a share and an item, is cut off. */
 async function boot(golden: Golden): Promise<Site> {

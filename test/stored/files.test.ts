@@ -3,17 +3,17 @@ import assert from "node:assert/strict";
 import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
-import { hasSparePath, targetIn } from "../../host/build/project";
-import { program } from "../../host/cli/main";
-import { currentFolder } from "../../host/emulator/project";
-import { ensureSettings, writeSettings } from "../../host/emulator/settings-file";
-import { statePath } from "../../host/emulator/state";
-import { readEntities } from "../../host/entities/entities-file";
-import { tokensIn } from "../../host/page/server/share";
-import { ROOT } from "../../host/paths";
-import { PROCESS_INPUT } from "../../host/terminal/input";
-import { PROCESS_OUTPUT } from "../../host/terminal/output";
-import { Golden, Scratch } from "./golden";
+import { hasSparePath, targetIn } from "../../host/build/project.ts";
+import { program } from "../../host/cli/main.ts";
+import { currentFolder } from "../../host/emulator/project.ts";
+import { ensureSettings, writeSettings } from "../../host/emulator/settings-file.ts";
+import { statePath } from "../../host/emulator/state.ts";
+import { readEntities } from "../../host/entities/entities-file.ts";
+import { tokensIn } from "../../host/page/server/share.ts";
+import { ROOT } from "../../host/paths.ts";
+import { PROCESS_INPUT } from "../../host/terminal/input.ts";
+import { PROCESS_OUTPUT } from "../../host/terminal/output.ts";
+import { Golden, Scratch } from "./golden.ts";
 
 for (const golden of Golden.having("links.json"))
 	describe(`the files of ${golden.name}`, () => {

@@ -2,18 +2,18 @@
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { mock } from "node:test";
-import { readSecrets } from "../../core/journal/secret";
-import { BASE_LEVEL } from "../../core/level";
-import { RECOVERY_STEP } from "../../core/replica/recover";
-import { parseKey } from "../../firmware/board/key";
-import { ADMITTED, PREPARED, PREPARING, Settings } from "../../firmware/board/settings";
-import { readBackup } from "../../host/admin/backup/file";
-import { readSecretFile } from "../../platform/node/files/secret-file";
-import { ImageFlash } from "../../platform/node/member/image";
-import { KEY } from "../firmware/board/bench";
-import { runCommand } from "../host/cli/in-process";
-import { Golden, Scratch } from "./golden";
-import { BOUND, type Content, derivations, LoneMember, MAC, PEERS, RECOVERY, storeOf, type Texts } from "./samples";
+import { readSecrets } from "../../core/journal/secret.ts";
+import { BASE_LEVEL } from "../../core/level.ts";
+import { RECOVERY_STEP } from "../../core/replica/recover.ts";
+import { parseKey } from "../../firmware/board/key.ts";
+import { ADMITTED, PREPARED, PREPARING, Settings } from "../../firmware/board/settings.ts";
+import { readBackup } from "../../host/admin/backup/file.ts";
+import { readSecretFile } from "../../platform/node/files/secret-file.ts";
+import { ImageFlash } from "../../platform/node/member/image.ts";
+import { KEY } from "../firmware/board/bench.ts";
+import { runCommand } from "../host/cli/in-process.ts";
+import { Golden, Scratch } from "./golden.ts";
+import { BOUND, type Content, derivations, LoneMember, MAC, PEERS, RECOVERY, storeOf, type Texts } from "./samples.ts";
 
 interface Recorded {
 	readonly latest: Content;

@@ -3,9 +3,9 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSy
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
-import { Bench } from "../firmware/board/bench";
-import { RELEASES } from "./releases";
-import type { Texts } from "./samples";
+import { Bench } from "../firmware/board/bench.ts";
+import { RELEASES } from "./releases.ts";
+import type { Texts } from "./samples.ts";
 
 /** The golden files of one released commit. */
 export class Golden {

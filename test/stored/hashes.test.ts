@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { join, sep } from "node:path";
-import { Golden } from "./golden";
+import { Golden } from "./golden.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
 const LIST = "test/stored/SHA256SUMS";

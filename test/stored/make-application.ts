@@ -1,7 +1,7 @@
-/** Writes golden files with the code of this checkout: `node --import tsx test/stored/make-application.ts COMMIT` (README.md). */
-import { PROGRAM, Site } from "../release/site";
-import { Golden } from "./golden";
-import { keepBoards } from "./program";
+/** Writes golden files with the code of this checkout: `node test/stored/make-application.ts COMMIT` (README.md). */
+import { PROGRAM, Site } from "../release/site.ts";
+import { Golden } from "./golden.ts";
+import { keepBoards } from "./program.ts";
 
 /** The longest lease, so that a test can tell whether a lease was revoked or has expired. */
 const seconds = 300;

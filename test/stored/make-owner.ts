@@ -1,17 +1,17 @@
-/** Writes golden files with the code of this checkout: `node --import tsx test/stored/make-owner.ts COMMIT` (README.md). */
+/** Writes golden files with the code of this checkout: `node test/stored/make-owner.ts COMMIT` (README.md). */
 import { writeFileSync } from "node:fs";
 import { gzipSync } from "node:zlib";
-import { TRIAL } from "../../application/alerts/records";
-import { PUT, REGISTER } from "../../core/command";
-import { HIGHEST_LEVEL } from "../../core/level";
-import { PROFILE_A } from "../../core/limits";
-import { askPage, tokensFor } from "../../host/testing/page";
-import { ImageFlash } from "../../platform/node/member/image";
-import { SMALL_PARTITION_BYTES } from "../../platform/node/member/profile";
-import { BenchNode, formatted } from "../../sim/bench/node";
-import { Golden } from "./golden";
-import { checkpointOf, FUSE, putUrl, serveOwner, startOwner } from "./owner";
-import { keepBoards } from "./program";
+import { TRIAL } from "../../application/alerts/records.ts";
+import { PUT, REGISTER } from "../../core/command.ts";
+import { HIGHEST_LEVEL } from "../../core/level.ts";
+import { PROFILE_A } from "../../core/limits.ts";
+import { askPage, tokensFor } from "../../host/testing/page.ts";
+import { ImageFlash } from "../../platform/node/member/image.ts";
+import { SMALL_PARTITION_BYTES } from "../../platform/node/member/profile.ts";
+import { BenchNode, formatted } from "../../sim/bench/node.ts";
+import { Golden } from "./golden.ts";
+import { checkpointOf, FUSE, putUrl, serveOwner, startOwner } from "./owner.ts";
+import { keepBoards } from "./program.ts";
 
 const golden = new Golden(`commit-${process.argv[2]}`);
 const keep = (name: string, content: Uint8Array | string) => writeFileSync(golden.path(name), content, { flag: "wx" });

@@ -1,12 +1,12 @@
-/** Writes golden files with the code of this checkout: `node --import tsx test/stored/make-sump.ts COMMIT` (README.md). */
+/** Writes golden files with the code of this checkout: `node test/stored/make-sump.ts COMMIT` (README.md). */
 import { writeFileSync } from "node:fs";
-import { NO_STATUS } from "../../application/alerts/post";
-import { fill } from "../release/site";
-import { Golden } from "./golden";
-import { memoOf, putUrl } from "./owner";
-import { keepBoards } from "./program";
-import { keysOf, startSump } from "./sump";
-import { eventsOf } from "./well";
+import { NO_STATUS } from "../../application/alerts/post.ts";
+import { fill } from "../release/site.ts";
+import { Golden } from "./golden.ts";
+import { memoOf, putUrl } from "./owner.ts";
+import { keepBoards } from "./program.ts";
+import { keysOf, startSump } from "./sump.ts";
+import { eventsOf } from "./well.ts";
 
 const golden = new Golden(`commit-${process.argv[2]}`);
 const { boards, jobs, posts, site } = await startSump();

@@ -1,12 +1,12 @@
-/** Writes golden files with the code of this checkout: `node --import tsx test/stored/make-tally.ts COMMIT` (README.md). */
+/** Writes golden files with the code of this checkout: `node test/stored/make-tally.ts COMMIT` (README.md). */
 import { writeFileSync } from "node:fs";
 import { gzipSync } from "node:zlib";
-import { HIGHEST_LEVEL } from "../../core/level";
-import { PROFILE_A } from "../../core/limits";
-import { DONE } from "../../core/reasons";
-import { STATE_BYTES_MAX, Tally } from "../sim/tally";
-import { TallySite } from "../sim/tally-site";
-import { Golden } from "./golden";
+import { HIGHEST_LEVEL } from "../../core/level.ts";
+import { PROFILE_A } from "../../core/limits.ts";
+import { DONE } from "../../core/reasons.ts";
+import { STATE_BYTES_MAX, Tally } from "../sim/tally.ts";
+import { TallySite } from "../sim/tally-site.ts";
+import { Golden } from "./golden.ts";
 
 const golden = new Golden(`commit-${process.argv[2]}`);
 const site = new TallySite({ level: HIGHEST_LEVEL, machine: () => new Tally(STATE_BYTES_MAX.A) });

@@ -1,9 +1,9 @@
-/** Writes golden files with the code of this checkout: `node --import tsx test/stored/make-unattended.ts COMMIT` (README.md). */
+/** Writes golden files with the code of this checkout: `node test/stored/make-unattended.ts COMMIT` (README.md). */
 import { writeFileSync } from "node:fs";
-import { Site } from "../release/site";
-import { Golden } from "./golden";
-import { EXACT, FAILING, keepBoards, UNATTENDED } from "./program";
-import { spareFrames, startSpare } from "./spare-frames";
+import { Site } from "../release/site.ts";
+import { Golden } from "./golden.ts";
+import { EXACT, FAILING, keepBoards, UNATTENDED } from "./program.ts";
+import { spareFrames, startSpare } from "./spare-frames.ts";
 
 const golden = new Golden(`commit-${process.argv[2]}`);
 const site = await Site.start(undefined, UNATTENDED);

@@ -1,19 +1,19 @@
-/** Writes golden files with the code of this checkout: `node --import tsx test/stored/make-well.ts COMMIT` (README.md). */
+/** Writes golden files with the code of this checkout: `node test/stored/make-well.ts COMMIT` (README.md). */
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
-import { POSTED } from "../../application/alerts/records";
-import { outputReading } from "../../application/record/value";
-import { readSecrets } from "../../core/journal/secret";
-import { checkedLine } from "../../firmware/board/serial/checked-line";
-import { sealOrder } from "../../host/admin/wifi-orders";
-import { hexOf } from "../../host/terminal/parse";
-import { askPage, tokensFor } from "../../host/testing/page";
-import { Site } from "../release/site";
-import { Golden } from "./golden";
-import { putUrl, startOwner } from "./owner";
-import { keepBoards } from "./program";
-import { WITH_SPARE_PATH } from "./spare-frames";
-import { askCable, eventsOf, OWN_RADIO, PHASES, passOn, REMIND_MS, SECOND_NETWORK, serveWell } from "./well";
+import { POSTED } from "../../application/alerts/records.ts";
+import { outputReading } from "../../application/record/value.ts";
+import { readSecrets } from "../../core/journal/secret.ts";
+import { checkedLine } from "../../firmware/board/serial/checked-line.ts";
+import { sealOrder } from "../../host/admin/wifi-orders.ts";
+import { hexOf } from "../../host/terminal/parse.ts";
+import { askPage, tokensFor } from "../../host/testing/page.ts";
+import { Site } from "../release/site.ts";
+import { Golden } from "./golden.ts";
+import { putUrl, startOwner } from "./owner.ts";
+import { keepBoards } from "./program.ts";
+import { WITH_SPARE_PATH } from "./spare-frames.ts";
+import { askCable, eventsOf, OWN_RADIO, PHASES, passOn, REMIND_MS, SECOND_NETWORK, serveWell } from "./well.ts";
 
 const DAY_MS = 86_400_000;
 const golden = new Golden(`commit-${process.argv[2]}`);

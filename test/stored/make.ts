@@ -1,15 +1,15 @@
-/** Writes golden files with the code of this checkout: `node --import tsx test/stored/make.ts NEW_FOLDER` (README.md). */
+/** Writes golden files with the code of this checkout: `node test/stored/make.ts NEW_FOLDER` (README.md). */
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
-import { noteElsewhere } from "../../host/emulator/project";
-import { tokensIn } from "../../host/page/server/share";
-import { Bench } from "../firmware/board/bench";
-import { runCommand } from "../host/cli/in-process";
-import { CLUSTER_ID, derivations, LoneMember, PEERS, settingsByState } from "./samples";
+import { noteElsewhere } from "../../host/emulator/project.ts";
+import { tokensIn } from "../../host/page/server/share.ts";
+import { Bench } from "../firmware/board/bench.ts";
+import { runCommand } from "../host/cli/in-process.ts";
+import { CLUSTER_ID, derivations, LoneMember, PEERS, settingsByState } from "./samples.ts";
 
 const [folder] = process.argv.slice(2);
 const path = (name: string) => join(folder, name);

@@ -1,16 +1,16 @@
 /** Today's boards go on from what make-night.ts has stored with a release. */
 import assert from "node:assert/strict";
 import { isDeepStrictEqual } from "node:util";
-import { PROGRAM_LEFT_OUT } from "../../core/wire/records";
-import { askPage } from "../../host/testing/page";
-import { fieldsOf } from "../release/surface/outputs";
-import { Golden, Scratch } from "./golden";
-import { type NightTold, networksOf, SAFE_FUSE, startNight, stateAlone } from "./night";
-import { startOwner, URL_OF } from "./owner";
-import { loadBoards } from "./program";
-import { LoneMember } from "./samples";
-import { spareFrames, startSpare, WITH_SPARE_PATH, withoutNonceAndTag } from "./spare-frames";
-import { eventsOf } from "./well";
+import { PROGRAM_LEFT_OUT } from "../../core/wire/records.ts";
+import { askPage } from "../../host/testing/page.ts";
+import { fieldsOf } from "../release/surface/outputs.ts";
+import { Golden, Scratch } from "./golden.ts";
+import { type NightTold, networksOf, SAFE_FUSE, startNight, stateAlone } from "./night.ts";
+import { startOwner, URL_OF } from "./owner.ts";
+import { loadBoards } from "./program.ts";
+import { LoneMember } from "./samples.ts";
+import { spareFrames, startSpare, WITH_SPARE_PATH, withoutNonceAndTag } from "./spare-frames.ts";
+import { eventsOf } from "./well.ts";
 
 /** @param isCrash true if the boards keep their count of crashes, which a power cut clears */
 async function boot(golden: Golden, name: string, isCrash = false) {

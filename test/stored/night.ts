@@ -1,10 +1,10 @@
 /** The program "night", with a control that can crash it. */
-import type * as Alerts from "../../host/exports/alerts";
-import type * as Page from "../../host/exports/page";
-import type { Board, Boards } from "../../host/exports/testing";
-import type { Imports, Kit } from "../release/site";
-import { FUSE, startOwner, type Told } from "./owner";
-import { WITH_SPARE_PATH } from "./spare-frames";
+import type * as Alerts from "../../host/exports/alerts.ts";
+import type * as Page from "../../host/exports/page.ts";
+import type { Board, Boards } from "../../host/exports/testing.ts";
+import type { Imports, Kit } from "../release/site.ts";
+import { FUSE, startOwner, type Told } from "./owner.ts";
+import { WITH_SPARE_PATH } from "./spare-frames.ts";
 
 export const SAFE_FUSE = { ...FUSE, safe: { 1: 6, 2: 6, 3: 6 } };
 

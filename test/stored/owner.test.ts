@@ -1,13 +1,13 @@
 /** Today's boards go on from what make-owner.ts has stored with a release, and tell their owner the same. */
 import assert from "node:assert/strict";
 import { decode, encode } from "dns-packet";
-import { MDNS_GROUP, MDNS_PORT } from "../../host/testing/esp32/radio";
-import { askPage } from "../../host/testing/page";
-import { fieldsOf } from "../release/surface/outputs";
-import { Golden, Scratch } from "./golden";
-import { checkpointOf, FUSE, serveOwner, startOwner, type Told } from "./owner";
-import { loadBoards } from "./program";
-import { LoneMember } from "./samples";
+import { MDNS_GROUP, MDNS_PORT } from "../../host/testing/esp32/radio.ts";
+import { askPage } from "../../host/testing/page.ts";
+import { fieldsOf } from "../release/surface/outputs.ts";
+import { Golden, Scratch } from "./golden.ts";
+import { checkpointOf, FUSE, serveOwner, startOwner, type Told } from "./owner.ts";
+import { loadBoards } from "./program.ts";
+import { LoneMember } from "./samples.ts";
 
 async function boot(golden: Golden, ids = [1, 2, 3]) {
 	const { boards, posts, site } = await startOwner();

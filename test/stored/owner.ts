@@ -1,14 +1,14 @@
 /** The program "owner", whose boards serve the page and post their problems. */
 import { randomInt } from "node:crypto";
-import type { SavedPace } from "../../application/alerts/pace";
-import type { Post } from "../../application/alerts/post";
-import { type Purpose, sealUrl, URLS } from "../../application/alerts/records";
-import { readSecrets } from "../../core/journal/secret";
-import type * as Alerts from "../../host/exports/alerts";
-import type * as Page from "../../host/exports/page";
-import type { Board, BoardsOptions } from "../../host/exports/testing";
-import { NODE_CIPHER } from "../../platform/node/drivers/cipher";
-import { type Kit, Site } from "../release/site";
+import type { SavedPace } from "../../application/alerts/pace.ts";
+import type { Post } from "../../application/alerts/post.ts";
+import { type Purpose, sealUrl, URLS } from "../../application/alerts/records.ts";
+import { readSecrets } from "../../core/journal/secret.ts";
+import type * as Alerts from "../../host/exports/alerts.ts";
+import type * as Page from "../../host/exports/page.ts";
+import type { Board, BoardsOptions } from "../../host/exports/testing.ts";
+import { NODE_CIPHER } from "../../platform/node/drivers/cipher.ts";
+import { type Kit, Site } from "../release/site.ts";
 
 export const URL_OF = { problems: "https://phone.invalid/topic?auth=abc", alive: "http://watch.invalid/ping" };
 /** Its total is set by hand. */

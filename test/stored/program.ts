@@ -1,9 +1,9 @@
 /** The flash and the settings of all boards of a program, as golden files whose names begin with the program's name. */
 import { writeFileSync } from "node:fs";
 import { gzipSync } from "node:zlib";
-import { PROGRAM, type Site } from "../release/site";
-import type { Golden } from "./golden";
-import type { Texts } from "./samples";
+import { PROGRAM, type Site } from "../release/site.ts";
+import type { Golden } from "./golden.ts";
+import type { Texts } from "./samples.ts";
 
 /** The client board whose wakings fail, because they take longer than `AWAKE_MS`. */
 export const FAILING = 103;

@@ -1,26 +1,26 @@
 /** This version writes the same bytes as the first release, so that a board can return to its old image. */
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { Configuration } from "../../core/configuration";
-import { openJournal } from "../../core/journal/boot/open";
-import type { Journal } from "../../core/journal/journal";
-import { Medium } from "../../core/journal/medium/medium";
-import { changeSecrets, SECRET_PLACE, writeSecrets } from "../../core/journal/secret";
-import { DATAGRAM_BYTES, type Limits, PROFILE_F, PROFILE_M } from "../../core/limits";
-import { openRuns } from "../../core/lsm/manifest";
-import { RUNS_MAX, SNAPSHOTS } from "../../core/lsm/runs";
-import type { Tree } from "../../core/lsm/tree";
-import { findTree } from "../../core/replica/lsm/replica";
-import { loadSnapshot } from "../../core/replica/snapshot/load";
-import { SnapshotWriter } from "../../core/replica/snapshot/writer";
-import { Store } from "../../core/store/store";
-import { ConfigurationCodec } from "../../core/wire/configuration";
-import { backupText, readBackup } from "../../host/admin/backup/file";
-import { SECTOR_BYTES } from "../../platform/node/drivers/flash";
-import { readClientFile, readSecretFile, writeSecretFile } from "../../platform/node/files/secret-file";
-import { ImageFlash } from "../../platform/node/member/image";
-import { FIRST_RELEASE as golden, Scratch } from "./golden";
-import { settingsByState } from "./samples";
+import { Configuration } from "../../core/configuration.ts";
+import { openJournal } from "../../core/journal/boot/open.ts";
+import type { Journal } from "../../core/journal/journal.ts";
+import { Medium } from "../../core/journal/medium/medium.ts";
+import { changeSecrets, SECRET_PLACE, writeSecrets } from "../../core/journal/secret.ts";
+import { DATAGRAM_BYTES, type Limits, PROFILE_F, PROFILE_M } from "../../core/limits.ts";
+import { openRuns } from "../../core/lsm/manifest.ts";
+import { RUNS_MAX, SNAPSHOTS } from "../../core/lsm/runs.ts";
+import type { Tree } from "../../core/lsm/tree.ts";
+import { findTree } from "../../core/replica/lsm/replica.ts";
+import { loadSnapshot } from "../../core/replica/snapshot/load.ts";
+import { SnapshotWriter } from "../../core/replica/snapshot/writer.ts";
+import { Store } from "../../core/store/store.ts";
+import { ConfigurationCodec } from "../../core/wire/configuration.ts";
+import { backupText, readBackup } from "../../host/admin/backup/file.ts";
+import { SECTOR_BYTES } from "../../platform/node/drivers/flash.ts";
+import { readClientFile, readSecretFile, writeSecretFile } from "../../platform/node/files/secret-file.ts";
+import { ImageFlash } from "../../platform/node/member/image.ts";
+import { FIRST_RELEASE as golden, Scratch } from "./golden.ts";
+import { settingsByState } from "./samples.ts";
 
 function hex(bytes: Uint8Array, start = 0, end = bytes.length): string {
 	return Buffer.from(bytes.subarray(start, end)).toString("hex");

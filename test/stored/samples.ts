@@ -1,17 +1,17 @@
 /** What the golden files hold. This code runs in the checkout that writes them, and in every later one that checks them. */
 import assert from "node:assert/strict";
-import type { Cipher } from "../../core/ports";
-import { DONE } from "../../core/reasons";
-import { Keys, keyOfUser } from "../../core/secure/keys";
-import { USERS_BEGIN, USERS_END } from "../../core/user-keys";
-import { Crashes } from "../../firmware/board/crashes";
-import { PREPARED, PREPARING, Settings } from "../../firmware/board/settings";
-import { BalsaClient } from "../../platform/node/client/client";
-import { NODE_CIPHER } from "../../platform/node/drivers/cipher";
-import { readClientFile } from "../../platform/node/files/secret-file";
-import { BalsaMember } from "../../platform/node/member/member";
-import { End, exchange } from "../core/secure/sealed-ends";
-import { type Outcome, runCommand } from "../host/cli/in-process";
+import type { Cipher } from "../../core/ports.ts";
+import { DONE } from "../../core/reasons.ts";
+import { Keys, keyOfUser } from "../../core/secure/keys.ts";
+import { USERS_BEGIN, USERS_END } from "../../core/user-keys.ts";
+import { Crashes } from "../../firmware/board/crashes.ts";
+import { PREPARED, PREPARING, Settings } from "../../firmware/board/settings.ts";
+import { BalsaClient } from "../../platform/node/client/client.ts";
+import { NODE_CIPHER } from "../../platform/node/drivers/cipher.ts";
+import { readClientFile } from "../../platform/node/files/secret-file.ts";
+import { BalsaMember } from "../../platform/node/member/member.ts";
+import { End, exchange } from "../core/secure/sealed-ends.ts";
+import { type Outcome, runCommand } from "../host/cli/in-process.ts";
 
 const CLUSTER = Object.freeze({ clusterHigh: 0x8f0c9a3b, clusterLow: 0x5d17e642 });
 export const CLUSTER_ID = "8f0c9a3b5d17e642";

@@ -1,6 +1,6 @@
 /** The frames that only the spare path has. All other frames on it are the sealed datagrams of UDP. */
-import type { Board, Boards, BoardsOptions } from "../../host/exports/testing";
-import { kitOf, startBoards } from "../release/site";
+import type { Board, Boards, BoardsOptions } from "../../host/exports/testing.ts";
+import { kitOf, startBoards } from "../release/site.ts";
 
 export const WITH_SPARE_PATH = { wire: ({ chip }: Board) => Object.assign(chip.config, { sparePath: "1" }) };
 

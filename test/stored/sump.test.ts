@@ -1,13 +1,13 @@
 /** Today's boards go on from what make-sump.ts has stored with a release. */
 import assert from "node:assert/strict";
-import { BASE_LEVEL, HIGHEST_LEVEL } from "../../core/level";
-import type { Problem } from "../../core/wire/problems";
-import type { Board } from "../../host/exports/testing";
-import { Golden } from "./golden";
-import { memoOf } from "./owner";
-import { loadBoards } from "./program";
-import { keysOf, type SumpTold, startSump } from "./sump";
-import { eventsOf } from "./well";
+import { BASE_LEVEL, HIGHEST_LEVEL } from "../../core/level.ts";
+import type { Problem } from "../../core/wire/problems.ts";
+import type { Board } from "../../host/exports/testing.ts";
+import { Golden } from "./golden.ts";
+import { memoOf } from "./owner.ts";
+import { loadBoards } from "./program.ts";
+import { keysOf, type SumpTold, startSump } from "./sump.ts";
+import { eventsOf } from "./well.ts";
 
 const FAULT = "no flow at 41 °C";
 const CHANGING = /^balsa\/alerts\/(events|posted)/;

@@ -1,9 +1,9 @@
 /** The program "sump", with a job that can have a fault, and alarms of both kinds. */
-import type { Job } from "../../application/job/campaign";
-import type * as Alerts from "../../host/exports/alerts";
-import type { Board } from "../../host/exports/testing";
-import type { Kit } from "../release/site";
-import { startOwner, type Told } from "./owner";
+import type { Job } from "../../application/job/campaign.ts";
+import type * as Alerts from "../../host/exports/alerts.ts";
+import type { Board } from "../../host/exports/testing.ts";
+import type { Kit } from "../release/site.ts";
+import { startOwner, type Told } from "./owner.ts";
 
 /** What the boards of a release have told the outside, in sump-level-LEVEL.json. */
 export interface SumpTold extends Pick<Told, "posts"> {

@@ -1,11 +1,11 @@
 /** Members with a state machine of their own, whose flash a release has written (make-tally.ts). */
 import assert from "node:assert/strict";
-import { TAGS_LEVEL } from "../../core/level";
-import { PROFILE_A } from "../../core/limits";
-import { DONE } from "../../core/reasons";
-import { STATE_BYTES_MAX, Tally } from "../sim/tally";
-import { TallySite } from "../sim/tally-site";
-import { Golden } from "./golden";
+import { TAGS_LEVEL } from "../../core/level.ts";
+import { PROFILE_A } from "../../core/limits.ts";
+import { DONE } from "../../core/reasons.ts";
+import { STATE_BYTES_MAX, Tally } from "../sim/tally.ts";
+import { TallySite } from "../sim/tally-site.ts";
+import { Golden } from "./golden.ts";
 
 for (const golden of Golden.having("tally.json"))
 	describe(`the largest state and commands of one's own, from ${golden.name}`, () => {

@@ -1,11 +1,11 @@
 /** Today's boards go on from what make-unattended.ts has stored with a release, and understand its spare path. */
 import assert from "node:assert/strict";
-import { RESET_DEEP_SLEEP } from "../../core/text/resets";
-import { PROGRAM_CRASHED } from "../../core/wire/records";
-import { type Kit, Site } from "../release/site";
-import { Golden } from "./golden";
-import { AWAKE_MS, EXACT, FAILING, loadBoards, UNATTENDED } from "./program";
-import { answerTo, overhear, type SpareFrames, spareFrames, startSpare } from "./spare-frames";
+import { RESET_DEEP_SLEEP } from "../../core/text/resets.ts";
+import { PROGRAM_CRASHED } from "../../core/wire/records.ts";
+import { type Kit, Site } from "../release/site.ts";
+import { Golden } from "./golden.ts";
+import { AWAKE_MS, EXACT, FAILING, loadBoards, UNATTENDED } from "./program.ts";
+import { answerTo, overhear, type SpareFrames, spareFrames, startSpare } from "./spare-frames.ts";
 
 /** Unless it is exact, a lease lasts at least two election timeouts. */
 const FLOOR_MS = 4800;

@@ -1,14 +1,14 @@
 /** Today's boards go on from what make-well.ts has stored with a release, and understand its orders for the Wi-Fi. */
 import assert from "node:assert/strict";
 import { isDeepStrictEqual } from "node:util";
-import { outputReading } from "../../application/record/value";
-import { askPage } from "../../host/testing/page";
-import { Site } from "../release/site";
-import { fieldsOf } from "../release/surface/outputs";
-import { Golden } from "./golden";
-import { startOwner } from "./owner";
-import { loadBoards } from "./program";
-import { startSpare, WITH_SPARE_PATH, withoutNonceAndTag } from "./spare-frames";
+import { outputReading } from "../../application/record/value.ts";
+import { askPage } from "../../host/testing/page.ts";
+import { Site } from "../release/site.ts";
+import { fieldsOf } from "../release/surface/outputs.ts";
+import { Golden } from "./golden.ts";
+import { startOwner } from "./owner.ts";
+import { loadBoards } from "./program.ts";
+import { startSpare, WITH_SPARE_PATH, withoutNonceAndTag } from "./spare-frames.ts";
 import {
 	askCable,
 	eventsOf,
@@ -20,7 +20,7 @@ import {
 	serveWell,
 	type WellTold,
 	type WifiTold,
-} from "./well";
+} from "./well.ts";
 
 async function boot(golden: Golden, name = "well", ids = [1, 2, 3]) {
 	const { boards, posts, site } = await startOwner(WITH_SPARE_PATH);

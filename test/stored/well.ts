@@ -1,13 +1,13 @@
 /** The program "well", with alarms of the site, reminders, events, buttons and the record of an output. */
-import { EVENTS } from "../../application/events/lines";
-import { checkedWords } from "../../firmware/board/serial/checked-line";
-import { eventsIn } from "../../host/entities/events";
-import type * as Alerts from "../../host/exports/alerts";
-import type * as Page from "../../host/exports/page";
-import type { Board, Boards } from "../../host/exports/testing";
-import type { Kit } from "../release/site";
-import { FUSE, type Told } from "./owner";
-import { listen, overhear, startSpare, WITH_SPARE_PATH } from "./spare-frames";
+import { EVENTS } from "../../application/events/lines.ts";
+import { checkedWords } from "../../firmware/board/serial/checked-line.ts";
+import { eventsIn } from "../../host/entities/events.ts";
+import type * as Alerts from "../../host/exports/alerts.ts";
+import type * as Page from "../../host/exports/page.ts";
+import type { Board, Boards } from "../../host/exports/testing.ts";
+import type { Kit } from "../release/site.ts";
+import { FUSE, type Told } from "./owner.ts";
+import { listen, overhear, startSpare, WITH_SPARE_PATH } from "./spare-frames.ts";
 
 export const OWN_RADIO = { boards: { boards: 1 }, options: () => ({ radio: { address: "10.0.0.7" } }) };
 export const PHASES = { ...FUSE, limits: { L1: {}, L2: {}, L3: {} } };

@@ -6,15 +6,15 @@
  */
 import { appendFileSync, mkdirSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { crc32c } from "../../core/bytes";
-import { npmCommand } from "../../host/terminal/npm-command";
-import { integer } from "../../host/terminal/parse";
-import { Stopwatch } from "../../scripts/harness/stopwatch";
-import { readVersion, type Version } from "../../scripts/verify/sim/evidence";
+import { crc32c } from "../../core/bytes.ts";
+import { npmCommand } from "../../host/terminal/npm-command.ts";
+import { integer } from "../../host/terminal/parse.ts";
+import { Stopwatch } from "../../scripts/harness/stopwatch.ts";
+import { readVersion, type Version } from "../../scripts/verify/sim/evidence.ts";
 
 /** The tools must not depend on tests when they are installed, so the tests are loaded only here at run time. */
 const TESTS = "../../test/core/fuzz/targets";
-const { SEALED_TARGETS, TARGETS } = (await import(TESTS)) as typeof import("../../test/core/fuzz/targets");
+const { SEALED_TARGETS, TARGETS } = (await import(TESTS)) as typeof import("../../test/core/fuzz/targets.ts");
 
 const RANGE = 1_000_000;
 const EVIDENCE = join(import.meta.dirname, "../../build/evidence/fuzz.jsonl");

@@ -6,17 +6,17 @@
 import { appendFileSync, existsSync, mkdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { InvalidArgumentError } from "commander";
-import { npmCommand } from "../../host/terminal/npm-command";
-import { integer } from "../../host/terminal/parse";
-import { Stopwatch } from "../../scripts/harness/stopwatch";
-import { type Bundle, bundle } from "../../scripts/verify/mutants/bundle";
-import { missing, type Range, readVersion, type Version } from "../../scripts/verify/sim/evidence";
+import { npmCommand } from "../../host/terminal/npm-command.ts";
+import { integer } from "../../host/terminal/parse.ts";
+import { Stopwatch } from "../../scripts/harness/stopwatch.ts";
+import { type Bundle, bundle } from "../../scripts/verify/mutants/bundle.ts";
+import { missing, type Range, readVersion, type Version } from "../../scripts/verify/sim/evidence.ts";
 
 // The tools must not depend on tests when they are installed, so the tests are loaded only here. A bundle runs faster.
 const tests = (await bundle(undefined, "power-cuts", 'export * from "./test/core/journal/cuts";')) as Bundle;
 const { CutFailure, CutSums, caseNamed, cutLife, nameOf } = (await import(
 	tests.path
-)) as typeof import("../../test/core/journal/cuts");
+)) as typeof import("../../test/core/journal/cuts.ts");
 type Sums = InstanceType<typeof CutSums>;
 type CutCase = NonNullable<ReturnType<typeof caseNamed>>;
 

@@ -1,12 +1,12 @@
 /** The client inside XS: the same bytes as on V8, and no allocation in steady state. */
 
-import { Optimistic, SERIALIZABLE } from "../../core/client/optimistic";
-import { deleteRange, transact } from "../../core/client/store-calls";
-import { TransactionBuilder } from "../../core/client/transaction-builder";
-import { DONE } from "../../core/reasons";
+import { Optimistic, SERIALIZABLE } from "../../core/client/optimistic.ts";
+import { deleteRange, transact } from "../../core/client/store-calls.ts";
+import { TransactionBuilder } from "../../core/client/transaction-builder.ts";
+import { DONE } from "../../core/reasons.ts";
 import { CHUNK_BYTES_ALLOCATED, counter, SLOTS_ALLOCATED } from "../../platform/qemu/board";
-import { STEPS, STORM_ANSWERS, STORM_DIGEST, Storm } from "../core/client/storm";
-import { describe, equal, it } from "./harness";
+import { STEPS, STORM_ANSWERS, STORM_DIGEST, Storm } from "../core/client/storm.ts";
+import { describe, equal, it } from "./harness.ts";
 
 const STEADY_STEPS = 1000;
 

@@ -1,6 +1,6 @@
 /** The natives of the board's drivers read their arguments safely. */
 import { datagramSend, flashErase, flashProgram, flashRead } from "../../platform/qemu/board";
-import { describe, equal, it, throws } from "./harness";
+import { describe, equal, it, throws } from "./harness.ts";
 
 /** A "number" whose conversion runs script, which may move the buffers that a native has found before. */
 function trap(): { number: number; conversions: number } {

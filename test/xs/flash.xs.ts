@@ -1,8 +1,8 @@
 /** The cases of the port `Flash` with the board's driver, and the memory that a recovery takes there. */
 import { CHUNK_BYTES_ALLOCATED, counter, flashSetTimes, print, SLOTS_ALLOCATED } from "../../platform/qemu/board";
-import { BoardFlash } from "../../platform/qemu/flash";
-import { FLASH_CASES, fillJournal, journalOn } from "../platform/flash-cases";
-import { describe, equal, it } from "./harness";
+import { BoardFlash } from "../../platform/qemu/flash.ts";
+import { FLASH_CASES, fillJournal, journalOn } from "../platform/flash-cases.ts";
+import { describe, equal, it } from "./harness.ts";
 
 /** On a board. */
 const SLOT_BYTES = 16;

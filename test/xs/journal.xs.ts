@@ -1,7 +1,7 @@
 /** The journal inside XS: the same bytes on flash as on V8, and no allocation in steady state. */
 import { CHUNK_BYTES_ALLOCATED, counter, SLOTS_ALLOCATED } from "../../platform/qemu/board";
-import { DIGEST_OF_LIFE, JournalLife } from "../core/journal/life";
-import { describe, equal, it } from "./harness";
+import { DIGEST_OF_LIFE, JournalLife } from "../core/journal/life.ts";
+import { describe, equal, it } from "./harness.ts";
 
 /** The log holds twice as many. A boot writes to no sector that was opened before it. */
 const ROUNDS = 16;

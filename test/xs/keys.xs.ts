@@ -1,8 +1,8 @@
 /** The keys of clients inside XS. */
-import { Keys, keyOfUser } from "../../core/secure/keys";
-import { NATIVE_CIPHER } from "../../platform/native/cipher";
+import { Keys, keyOfUser } from "../../core/secure/keys.ts";
+import { NATIVE_CIPHER } from "../../platform/native/cipher.ts";
 import { CHUNK_BYTES_ALLOCATED, counter, SLOTS_ALLOCATED } from "../../platform/qemu/board";
-import { describe, equal, it } from "./harness";
+import { describe, equal, it } from "./harness.ts";
 
 describe("a node with a key", () => {
 	it("allocates nothing when clients with keys of their own take turns", () => {

@@ -7,8 +7,8 @@ import {
 	print,
 	SLOTS_ALLOCATED,
 } from "../../platform/qemu/board";
-import { Circle, DIGEST_OF_RUN } from "../core/raft/circle";
-import { describe, equal, it, ok } from "./harness";
+import { Circle, DIGEST_OF_RUN } from "../core/raft/circle.ts";
+import { describe, equal, it, ok } from "./harness.ts";
 
 const circle = new Circle();
 circle.run();

@@ -1,11 +1,11 @@
 /** Recipes inside XS, with a whole replica: a board runs the same code as Node.js. */
-import { Election } from "../../core/client/recipes/election";
-import { Lock } from "../../core/client/recipes/lock";
-import { PROFILE_S } from "../../core/limits";
-import { CALM } from "../../sim/options/links";
-import { World } from "../../sim/world/world";
-import { Program } from "../core/client/recipes/program";
-import { describe, equal, itWaits, ok } from "./harness";
+import { Election } from "../../core/client/recipes/election.ts";
+import { Lock } from "../../core/client/recipes/lock.ts";
+import { PROFILE_S } from "../../core/limits.ts";
+import { CALM } from "../../sim/options/links.ts";
+import { World } from "../../sim/world/world.ts";
+import { Program } from "../core/client/recipes/program.ts";
+import { describe, equal, itWaits, ok } from "./harness.ts";
 
 const STEP_MS = 5;
 

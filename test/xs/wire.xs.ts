@@ -1,17 +1,17 @@
 /** Frame and codec with the native twin of core/bytes: the same outcomes as on V8, and no allocation. */
-import { copy } from "../../core/bytes";
-import { Configuration, NOBODY, ROLE_VOTER } from "../../core/configuration";
-import { APPEND_REQUEST, APPEND_RESPONSE, Message } from "../../core/raft/data/messages";
-import { ClientMessage, REQUEST, RESPONSE } from "../../core/wire/client-messages";
-import { Codec } from "../../core/wire/codec";
-import { ConfigurationCodec } from "../../core/wire/configuration";
-import { ACCEPTED } from "../../core/wire/drops";
-import { CLIENT_ID, Frame } from "../../core/wire/frame";
-import { PAGE_END, PAGE_PAIR, PageReader } from "../../core/wire/page";
+import { copy } from "../../core/bytes.ts";
+import { Configuration, NOBODY, ROLE_VOTER } from "../../core/configuration.ts";
+import { APPEND_REQUEST, APPEND_RESPONSE, Message } from "../../core/raft/data/messages.ts";
+import { ClientMessage, REQUEST, RESPONSE } from "../../core/wire/client-messages.ts";
+import { Codec } from "../../core/wire/codec.ts";
+import { ConfigurationCodec } from "../../core/wire/configuration.ts";
+import { ACCEPTED } from "../../core/wire/drops.ts";
+import { CLIENT_ID, Frame } from "../../core/wire/frame.ts";
+import { PAGE_END, PAGE_PAIR, PageReader } from "../../core/wire/page.ts";
 import { CHUNK_BYTES_ALLOCATED, counter, SLOTS_ALLOCATED } from "../../platform/qemu/board";
-import { DIGEST_OF_CLIENT, DIGEST_OF_NODE, receiveFrames, SHORT_RUN } from "../core/wire/frames";
-import { PageWriter } from "../core/wire/page-writer";
-import { describe, equal, it } from "./harness";
+import { DIGEST_OF_CLIENT, DIGEST_OF_NODE, receiveFrames, SHORT_RUN } from "../core/wire/frames.ts";
+import { PageWriter } from "../core/wire/page-writer.ts";
+import { describe, equal, it } from "./harness.ts";
 
 /** Two members and a client, with everything that a datagram between them needs. */
 class Ends {

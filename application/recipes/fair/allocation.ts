@@ -1,8 +1,8 @@
 /** Computes how much of a shared budget this board's load may use. campaign.ts explains why that is safe. */
-import type { View } from "../../access/view";
-import { type ClaimPlace, readClaims } from "./claim";
-import { Division, type Limit, type Waiter } from "./division";
-import type { Totals } from "./totals";
+import type { View } from "../../access/view.ts";
+import { type ClaimPlace, readClaims } from "./claim.ts";
+import { Division, type Limit, type Waiter } from "./division.ts";
+import type { Totals } from "./totals.ts";
 
 /**
  * Without the option `tolerance`, a load counts as drawing too much only if its excess is above both 10 % of the shared

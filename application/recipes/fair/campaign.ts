@@ -52,21 +52,21 @@
  * 12. A board that has been removed or replaced lowers to 0, and then leaves the queue (member/roster.ts).
  */
 
-import { CALLBACK_START } from "../../../core/text/thrown";
-import type { Finding } from "../../../core/wire/problems";
-import { Campaign } from "../../job/campaign";
-import { isRetired, wasRetired } from "../../member/roster";
-import { findLasting, noteLasting } from "../../problems/lasting";
-import { checkRange, textOf } from "../../runtime/data";
-import { guarded } from "../../runtime/errors";
-import { keepSource } from "../../runtime/problem-sources";
-import type { Runtime } from "../../runtime/runtime";
-import { Allocation } from "./allocation";
-import { ClaimPlace } from "./claim";
-import type { Limit } from "./division";
-import { Excess } from "./excess";
-import { Load } from "./load";
-import { Totals } from "./totals";
+import { CALLBACK_START } from "../../../core/text/thrown.ts";
+import type { Finding } from "../../../core/wire/problems.ts";
+import { Campaign } from "../../job/campaign.ts";
+import { isRetired, wasRetired } from "../../member/roster.ts";
+import { findLasting, noteLasting } from "../../problems/lasting.ts";
+import { checkRange, textOf } from "../../runtime/data.ts";
+import { guarded } from "../../runtime/errors.ts";
+import { keepSource } from "../../runtime/problem-sources.ts";
+import type { Runtime } from "../../runtime/runtime.ts";
+import { Allocation } from "./allocation.ts";
+import { ClaimPlace } from "./claim.ts";
+import type { Limit } from "./division.ts";
+import { Excess } from "./excess.ts";
+import { Load } from "./load.ts";
+import { Totals } from "./totals.ts";
 
 /** How often `fairShare` extends the deadline at which its output pins switch off by themselves. */
 const TURN_MS = 250;

@@ -7,15 +7,15 @@
  *
  * A board that cannot parse a value treats it as a claim of the whole budget. `share` cannot parse either form.
  */
-import type { Call } from "../../../core/client/call";
-import type { Client } from "../../../core/client/client";
-import { isSharing, SHARING } from "../../../core/client/keys";
-import { DONE } from "../../../core/reasons";
-import type { Entry, View } from "../../access/view";
-import { Place } from "../../job/place";
-import { waitersIn } from "../../job/waiters";
-import { textOf } from "../../runtime/data";
-import type { Claims, Limit, Waiter } from "./division";
+import type { Call } from "../../../core/client/call.ts";
+import type { Client } from "../../../core/client/client.ts";
+import { isSharing, SHARING } from "../../../core/client/keys.ts";
+import { DONE } from "../../../core/reasons.ts";
+import type { Entry, View } from "../../access/view.ts";
+import { Place } from "../../job/place.ts";
+import { waitersIn } from "../../job/waiters.ts";
+import { textOf } from "../../runtime/data.ts";
+import type { Claims, Limit, Waiter } from "./division.ts";
 
 /**
  * A board may write its reserved amount to the store this many times in a row, and then once per WRITE_MS. A late write

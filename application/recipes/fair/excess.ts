@@ -3,9 +3,9 @@
  * obeying for a moment now and then. An overflow locks the load out for a while, and is reported as the problem
  * LOAD_EXCEEDS.
  */
-import type { Finding } from "../../../core/wire/problems";
-import { doubled } from "../../runtime/background-request";
-import type { ProblemSource } from "../../runtime/problem-sources";
+import type { Finding } from "../../../core/wire/problems.ts";
+import { doubled } from "../../runtime/background-request.ts";
+import type { ProblemSource } from "../../runtime/problem-sources.ts";
 
 /** One second in which a load draws too much is forgiven after this many seconds within its limit. */
 const LEAK = 10;

@@ -1,6 +1,6 @@
 /** Checks the options of `fairShare` that describe a site's capacity, and lists its limits, such as one per phase. */
-import { checkOptions, checkRange, WEEK_MS } from "../../runtime/data";
-import { type Limit, type SafeAmounts, sumOf } from "./division";
+import { checkOptions, checkRange, WEEK_MS } from "../../runtime/data.ts";
+import { type Limit, type SafeAmounts, sumOf } from "./division.ts";
 
 /**
  * The most capacity limits, such as mains phases, that `fairShare` accepts. Each board stores its share together with

@@ -6,13 +6,13 @@
  *   fuse/total/L1 = 24     written by a meter
  *   fuse/.seen/L1          its mark. To do without the meter again, delete both
  */
-import type { Client } from "../../../core/client/client";
-import { keyOf } from "../../../core/client/recipes/names";
-import { DONE, KEY_NOT_FOUND } from "../../../core/reasons";
-import { NO_STATE } from "../../access/view";
-import { BackgroundRequest } from "../../runtime/background-request";
-import type { Activity, Runtime } from "../../runtime/runtime";
-import { agesOf } from "../age";
+import type { Client } from "../../../core/client/client.ts";
+import { keyOf } from "../../../core/client/recipes/names.ts";
+import { DONE, KEY_NOT_FOUND } from "../../../core/reasons.ts";
+import { NO_STATE } from "../../access/view.ts";
+import { BackgroundRequest } from "../../runtime/background-request.ts";
+import type { Activity, Runtime } from "../../runtime/runtime.ts";
+import { agesOf } from "../age.ts";
 
 const MARK_PAUSE_MS = 1000;
 

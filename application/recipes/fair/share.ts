@@ -3,12 +3,12 @@
  * time. campaign.ts explains why the devices that the boards control never draw more than the total.
  */
 
-import { Cluster } from "../../cluster";
-import { checkCampaign, type Job } from "../../job/campaign";
-import { checkOptions, checkRange, type Data, keyFrom, textOf } from "../../runtime/data";
-import { FairCampaign } from "./campaign";
-import { checkLeast, limitsOf, usedOf } from "./limits";
-import { totalKey } from "./meters";
+import { Cluster } from "../../cluster.ts";
+import { checkCampaign, type Job } from "../../job/campaign.ts";
+import { checkOptions, checkRange, type Data, keyFrom, textOf } from "../../runtime/data.ts";
+import { FairCampaign } from "./campaign.ts";
+import { checkLeast, limitsOf, usedOf } from "./limits.ts";
+import { totalKey } from "./meters.ts";
 
 /**
  * The default time in which the program must confirm that its device obeys a lower limit. IEC 61851-1 gives a charging

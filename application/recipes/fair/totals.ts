@@ -2,14 +2,14 @@
  * Follows the keys that lower the capacity (the total) of a shared budget, such as the amperes of a fuse. NAME/total
  * applies to all limits of the budget, such as its phases, and NAME/total/LIMIT to one.
  */
-import type { Finding } from "../../../core/wire/problems";
-import type { View } from "../../access/view";
-import { noteLasting } from "../../problems/lasting";
-import { textOf } from "../../runtime/data";
-import type { Runtime } from "../../runtime/runtime";
-import { type Ages, agesOf } from "../age";
-import { type Limit, sumOf } from "./division";
-import { type Meter, Meters, totalKey } from "./meters";
+import type { Finding } from "../../../core/wire/problems.ts";
+import type { View } from "../../access/view.ts";
+import { noteLasting } from "../../problems/lasting.ts";
+import { textOf } from "../../runtime/data.ts";
+import type { Runtime } from "../../runtime/runtime.ts";
+import { type Ages, agesOf } from "../age.ts";
+import { type Limit, sumOf } from "./division.ts";
+import { type Meter, Meters, totalKey } from "./meters.ts";
 
 /** The parsed value and the version of a store key that caps a shared budget at run time, such as "fuse/total". */
 interface Stated {

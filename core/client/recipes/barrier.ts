@@ -4,10 +4,10 @@
  * What it guarantees: every program that waits when the barrier is opened passes, also if it is closed again at once.
  * What it does not: a closed barrier stays closed if the program that closed it dies. `balsa delete NAME` opens it.
  */
-import { KEY_NOT_FOUND } from "../../reasons";
-import { ask, checkDriver, type Driver, insist } from "./driver";
-import { bytesOf } from "./names";
-import { Wait, type WaitOptions } from "./wait";
+import { KEY_NOT_FOUND } from "../../reasons.ts";
+import { ask, checkDriver, type Driver, insist } from "./driver.ts";
+import { bytesOf } from "./names.ts";
+import { Wait, type WaitOptions } from "./wait.ts";
 
 /** If the watch reports no change for this long, the program reads the key again. */
 const CHECK_MS = 30_000;

@@ -7,10 +7,10 @@
  * What it does not: the value may be old by `ageMs`, and values that were soon replaced may be left out. A program that
  * must have the present value reads the key from the cluster.
  */
-import { KEY_NOT_FOUND } from "../../reasons";
-import { ask, type CallAnswer, checkDriver, type Driver, insist, RecipeFailure } from "./driver";
-import { bytesOf } from "./names";
-import { Wait } from "./wait";
+import { KEY_NOT_FOUND } from "../../reasons.ts";
+import { ask, type CallAnswer, checkDriver, type Driver, insist, RecipeFailure } from "./driver.ts";
+import { bytesOf } from "./names.ts";
+import { Wait } from "./wait.ts";
 
 /** If the watch reports no change for this long, the key is read again, so that `ageMs` stays small. */
 const CONFIRM_MS = 10_000;

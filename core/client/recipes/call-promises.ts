@@ -7,10 +7,10 @@
  *     turn() { tick, receive, send what `nextDatagram` gives, `this.settle()`, and set the timer }
  *   }
  */
-import { DONE } from "../../reasons";
-import type { Call } from "../call";
-import type { Client } from "../client";
-import type { CallAnswer, Driver, Verb } from "./driver";
+import { DONE } from "../../reasons.ts";
+import type { Call } from "../call.ts";
+import type { Client } from "../client.ts";
+import type { CallAnswer, Driver, Verb } from "./driver.ts";
 
 export abstract class CallPromises implements Driver {
 	/** Gets errors that nobody awaits, such as those of a callback. A board's program sets it, to print them. */

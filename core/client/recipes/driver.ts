@@ -6,8 +6,8 @@
  * A node's own work stays free of allocations.
  */
 
-import { nameError } from "../../assert";
-import { isChangeable } from "../../command";
+import { nameError } from "../../assert.ts";
+import { isChangeable } from "../../command.ts";
 import {
 	DONE,
 	LEASE_LIMIT,
@@ -16,9 +16,9 @@ import {
 	reasonName,
 	SESSION_EXPIRED,
 	SESSION_LIMIT,
-} from "../../reasons";
-import type { Client } from "../client";
-import { RETRY_MS_MAX, RETRY_MS_MIN, TIMEOUT_MS } from "../timing";
+} from "../../reasons.ts";
+import type { Client } from "../client.ts";
+import { RETRY_MS_MAX, RETRY_MS_MIN, TIMEOUT_MS } from "../timing.ts";
 
 /**
  * Begins a call of core/client.

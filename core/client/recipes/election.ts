@@ -7,10 +7,10 @@
  * moment, two programs may both believe that they have won. The earlier winner has the smaller token.
  */
 
-import { EXCLUDING } from "../keys";
-import { ask, type Driver } from "./driver";
-import { Line, type LineOptions, type Ownership, type Place } from "./line";
-import { bytesOf } from "./names";
+import { EXCLUDING } from "../keys.ts";
+import { ask, type Driver } from "./driver.ts";
+import { Line, type LineOptions, type Ownership, type Place } from "./line.ts";
+import { bytesOf } from "./names.ts";
 
 export class Election {
 	private readonly driver: Driver;

@@ -2,11 +2,11 @@
  * A lease that is kept alive until its holder ends it or cannot reach the cluster. The holder knows by its own clock until
  * when it may rely on the lease. A holder that is paused does not notice that the time is over, until it runs again.
  */
-import { DONE, KEY_NOT_FOUND, LEASE_NOT_FOUND } from "../../reasons";
-import { keepAlive } from "../leases";
-import { grant, revoke } from "../store-calls";
-import { RETRY_MS_MIN } from "../timing";
-import { ask, type CallAnswer, type Driver, insist, type Patience, type Verb } from "./driver";
+import { DONE, KEY_NOT_FOUND, LEASE_NOT_FOUND } from "../../reasons.ts";
+import { keepAlive } from "../leases.ts";
+import { grant, revoke } from "../store-calls.ts";
+import { RETRY_MS_MIN } from "../timing.ts";
+import { ask, type CallAnswer, type Driver, insist, type Patience, type Verb } from "./driver.ts";
 
 /** The holder sends a keep-alive after each third of the time to live, so that two of them may fail. */
 const PART = 3;

@@ -9,16 +9,16 @@
  * The waiter with the lowest create revision holds the lock. Each other waiter watches only its predecessor, so one change
  * wakes one program. etcd's package `concurrency` does the same, and the keys of etcd's clients count too.
  */
-import { U32_MAX } from "../../command";
-import { BAD_REQUEST, DONE, FORBIDDEN, LEASE_NOT_FOUND } from "../../reasons";
-import { PAGE_PAIR, PageReader } from "../../wire/page";
-import { EXCLUDING, isInQueueOf, isSharing, possibleLease, spellingOf, waiterKey } from "../keys";
-import { timeToLive } from "../leases";
-import { isWhole } from "../limits";
-import { type CallAnswer, checkDriver, type Driver, insist, RecipeFailure, type Verb } from "./driver";
-import { KeptLease } from "./kept-lease";
-import { bytesOf, keyOf, nextKey } from "./names";
-import { Wait, type WaitOptions } from "./wait";
+import { U32_MAX } from "../../command.ts";
+import { BAD_REQUEST, DONE, FORBIDDEN, LEASE_NOT_FOUND } from "../../reasons.ts";
+import { PAGE_PAIR, PageReader } from "../../wire/page.ts";
+import { EXCLUDING, isInQueueOf, isSharing, possibleLease, spellingOf, waiterKey } from "../keys.ts";
+import { timeToLive } from "../leases.ts";
+import { isWhole } from "../limits.ts";
+import { type CallAnswer, checkDriver, type Driver, insist, RecipeFailure, type Verb } from "./driver.ts";
+import { KeptLease } from "./kept-lease.ts";
+import { bytesOf, keyOf, nextKey } from "./names.ts";
+import { Wait, type WaitOptions } from "./wait.ts";
 
 const SECONDS = 10;
 /** How long a wait that was stopped still takes to leave the queue. After that, it goes on trying in the background. */

@@ -12,10 +12,10 @@
  * it. Only a check of the token keeps the first one from doing harm (`Ownership.token`).
  */
 
-import { EXCLUDING, SHARING } from "../keys";
-import type { Driver } from "./driver";
-import { Line, type LineOptions, type Ownership } from "./line";
-import { bytesOf } from "./names";
+import { EXCLUDING, SHARING } from "../keys.ts";
+import type { Driver } from "./driver.ts";
+import { Line, type LineOptions, type Ownership } from "./line.ts";
+import { bytesOf } from "./names.ts";
 
 export class Lock {
 	private readonly line: Line;

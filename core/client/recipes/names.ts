@@ -1,6 +1,6 @@
 /** Text and keys as bytes. */
-import { copy, utf8Of } from "../../bytes";
-import { prefixEnd } from "../store-calls";
+import { copy, utf8Of } from "../../bytes.ts";
+import { prefixEnd } from "../store-calls.ts";
 
 /**
  * Converts a key or a value to bytes.

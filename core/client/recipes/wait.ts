@@ -1,8 +1,8 @@
 /** Lets a recipe wait, within a time limit, until keys may have changed. The recipe then reads the keys again. */
-import { COMPACTED, DONE } from "../../reasons";
-import { OPERATION_WATCH } from "../../wire/client-messages";
-import { RETRY_MS_MIN } from "../timing";
-import { type Driver, mayPass, type Patience, RecipeFailure } from "./driver";
+import { COMPACTED, DONE } from "../../reasons.ts";
+import { OPERATION_WATCH } from "../../wire/client-messages.ts";
+import { RETRY_MS_MIN } from "../timing.ts";
+import { type Driver, mayPass, type Patience, RecipeFailure } from "./driver.ts";
 
 /** How long one member holds a watch request. Then a random member is asked, in case the last one is cut off. */
 const TURN_MS = 2000;

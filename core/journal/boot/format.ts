@@ -3,20 +3,20 @@
  * board formats itself only for its next incarnation, and only after the cluster has committed that incarnation
  * (remains.ts, pitfall 67).
  */
-import { assert } from "../../assert";
-import type { Limits } from "../../limits";
-import type { Flash } from "../../ports";
-import { atOnce, between, type Slices } from "../../slices";
-import { HardState, NOT_FOUND } from "../hard-state";
-import { type Identity, identitySeed } from "../identity";
-import { Log } from "../log";
-import { Layout, planLayout, recordBytesMax, SUPERBLOCK_SECTORS } from "../medium/layout";
-import { Medium, REGION_FORMAT } from "../medium/medium";
-import { readSecrets, type Secrets } from "../secret";
-import { movesMax } from "../slot-moves";
-import { SnapshotSlots } from "../snapshot-slots";
-import { READY } from "../status";
-import { RETURNED, Superblock } from "../superblock";
+import { assert } from "../../assert.ts";
+import type { Limits } from "../../limits.ts";
+import type { Flash } from "../../ports.ts";
+import { atOnce, between, type Slices } from "../../slices.ts";
+import { HardState, NOT_FOUND } from "../hard-state.ts";
+import { type Identity, identitySeed } from "../identity.ts";
+import { Log } from "../log.ts";
+import { Layout, planLayout, recordBytesMax, SUPERBLOCK_SECTORS } from "../medium/layout.ts";
+import { Medium, REGION_FORMAT } from "../medium/medium.ts";
+import { readSecrets, type Secrets } from "../secret.ts";
+import { movesMax } from "../slot-moves.ts";
+import { SnapshotSlots } from "../snapshot-slots.ts";
+import { READY } from "../status.ts";
+import { RETURNED, Superblock } from "../superblock.ts";
 
 const BLANKS_PER_SLICE = 64;
 

@@ -6,11 +6,11 @@
  *                 └─ link ─┘ ↖ previous ┘
  */
 
-import type { Log } from "../log";
-import { RECORD_HEADER_BYTES, SECTOR_HEADER_BYTES } from "../medium/layout";
-import type { Medium } from "../medium/medium";
-import { NO_TERM, offsetSeed, RECORD_REPAIR, RecordHeader } from "../medium/record";
-import { type SectorHeader, writeSectorHeader } from "../medium/sector";
+import type { Log } from "../log.ts";
+import { RECORD_HEADER_BYTES, SECTOR_HEADER_BYTES } from "../medium/layout.ts";
+import type { Medium } from "../medium/medium.ts";
+import { NO_TERM, offsetSeed, RECORD_REPAIR, RecordHeader } from "../medium/record.ts";
+import { type SectorHeader, writeSectorHeader } from "../medium/sector.ts";
 
 /**
  * Reads the header of a sector's first record into `record`.

@@ -1,14 +1,14 @@
 /** Finds the snapshot slots on a flash whose hard state, which counts their moves, is damaged. */
-import type { Limits } from "../../limits";
-import { atOnce } from "../../slices";
-import { type HardState, NOT_FOUND } from "../hard-state";
-import { Log } from "../log";
-import type { Layout } from "../medium/layout";
-import type { Medium } from "../medium/medium";
-import { movesMax } from "../slot-moves";
-import { SnapshotSlots } from "../snapshot-slots";
-import { READY } from "../status";
-import { SectorRun } from "./sector-run";
+import type { Limits } from "../../limits.ts";
+import { atOnce } from "../../slices.ts";
+import { type HardState, NOT_FOUND } from "../hard-state.ts";
+import { Log } from "../log.ts";
+import type { Layout } from "../medium/layout.ts";
+import type { Medium } from "../medium/medium.ts";
+import { movesMax } from "../slot-moves.ts";
+import { SnapshotSlots } from "../snapshot-slots.ts";
+import { READY } from "../status.ts";
+import { SectorRun } from "./sector-run.ts";
 
 /**
  * Tries every number of moves, and sets `layout.moves` to the one that gives the newest snapshot. Ties go to the newest

@@ -2,18 +2,18 @@
  * Opens a journal. It first reads and checks everything, and writes repairs only once it has understood the whole
  * flash. Two boots of the same flash image find the same journal.
  */
-import type { Limits } from "../../limits";
-import type { Flash } from "../../ports";
-import { atOnce, between, type Slices } from "../../slices";
-import { HardState } from "../hard-state";
-import { type Identity, identitySeed } from "../identity";
-import { Journal } from "../journal";
-import { Log } from "../log";
-import { Layout, recordBytesMax, snapshotSectors } from "../medium/layout";
-import { Medium } from "../medium/medium";
-import { NO_TERM } from "../medium/record";
-import { movesMax } from "../slot-moves";
-import { SnapshotSlots } from "../snapshot-slots";
+import type { Limits } from "../../limits.ts";
+import type { Flash } from "../../ports.ts";
+import { atOnce, between, type Slices } from "../../slices.ts";
+import { HardState } from "../hard-state.ts";
+import { type Identity, identitySeed } from "../identity.ts";
+import { Journal } from "../journal.ts";
+import { Log } from "../log.ts";
+import { Layout, recordBytesMax, snapshotSectors } from "../medium/layout.ts";
+import { Medium } from "../medium/medium.ts";
+import { NO_TERM } from "../medium/record.ts";
+import { movesMax } from "../slot-moves.ts";
+import { SnapshotSlots } from "../snapshot-slots.ts";
 import {
 	FOREIGN_IDENTITY,
 	GEOMETRY_DIFFERS,
@@ -23,11 +23,11 @@ import {
 	SNAPSHOT_DAMAGED,
 	SUPERBLOCK_DAMAGED,
 	UNKNOWN_FORMAT,
-} from "../status";
-import { Superblock } from "../superblock";
-import { beginPacking, finishPacking } from "./packing";
-import { Recovery } from "./recovery";
-import { isOldImage } from "./remains";
+} from "../status.ts";
+import { Superblock } from "../superblock.ts";
+import { beginPacking, finishPacking } from "./packing.ts";
+import { Recovery } from "./recovery.ts";
+import { isOldImage } from "./remains.ts";
 
 /**
  * Checks whether the node may run with the content of its journal.

@@ -14,17 +14,17 @@
  * Because this boot has erased and written the whole new sector, the log can continue in that sector. That is why
  * packing even a single sector gains room.
  */
-import { ENTRY_HEADER_BYTES, entryLength } from "../../entry";
-import type { Limits } from "../../limits";
-import type { Slices } from "../../slices";
-import { type HardState, NOT_FOUND } from "../hard-state";
-import type { Journal } from "../journal";
-import { Log } from "../log";
-import { type Layout, RECORD_WASTE_BYTES, recordBytesMax, SECTOR_HEADER_BYTES } from "../medium/layout";
-import { type Medium, REGION_LOG } from "../medium/medium";
-import { RECORD_PACKED } from "../medium/record";
-import { NO_SECTOR } from "../medium/ring";
-import { SectorHeader } from "../medium/sector";
+import { ENTRY_HEADER_BYTES, entryLength } from "../../entry.ts";
+import type { Limits } from "../../limits.ts";
+import type { Slices } from "../../slices.ts";
+import { type HardState, NOT_FOUND } from "../hard-state.ts";
+import type { Journal } from "../journal.ts";
+import { Log } from "../log.ts";
+import { type Layout, RECORD_WASTE_BYTES, recordBytesMax, SECTOR_HEADER_BYTES } from "../medium/layout.ts";
+import { type Medium, REGION_LOG } from "../medium/medium.ts";
+import { RECORD_PACKED } from "../medium/record.ts";
+import { NO_SECTOR } from "../medium/ring.ts";
+import { SectorHeader } from "../medium/sector.ts";
 
 /** A packed sector must leave room for the first entries of a few new leaders. */
 const ROOM_BYTES = 4 * RECORD_WASTE_BYTES;

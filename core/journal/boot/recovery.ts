@@ -21,14 +21,14 @@
  * blank or intact at one boot, and as neither at the next. So each boot writes the end that it found to the hard state
  * before it relies on that end, and continues the log in a sector that it has erased itself.
  */
-import { crc32c } from "../../bytes";
-import { ENTRY_HEADER_BYTES, entryLength, entryTerm } from "../../entry";
-import { between, type Slices } from "../../slices";
-import { type HardState, NOT_FOUND } from "../hard-state";
-import { identify } from "../identify";
-import type { Log } from "../log";
-import { RECORD_HEADER_BYTES, SECTOR_HEADER_BYTES, TRAILER_BYTES } from "../medium/layout";
-import type { Medium } from "../medium/medium";
+import { crc32c } from "../../bytes.ts";
+import { ENTRY_HEADER_BYTES, entryLength, entryTerm } from "../../entry.ts";
+import { between, type Slices } from "../../slices.ts";
+import { type HardState, NOT_FOUND } from "../hard-state.ts";
+import { identify } from "../identify.ts";
+import type { Log } from "../log.ts";
+import { RECORD_HEADER_BYTES, SECTOR_HEADER_BYTES, TRAILER_BYTES } from "../medium/layout.ts";
+import type { Medium } from "../medium/medium.ts";
 import {
 	isTrailer,
 	NO_TERM,
@@ -43,9 +43,9 @@ import {
 	TRAILER_MAGIC,
 	trailerHead,
 	writeTrailer,
-} from "../medium/record";
-import { Outline } from "../outline";
-import { replayPlain } from "../plain-records";
+} from "../medium/record.ts";
+import { Outline } from "../outline.ts";
+import { replayPlain } from "../plain-records.ts";
 import {
 	CHAIN_BROKEN,
 	LOG_GAP,
@@ -54,9 +54,9 @@ import {
 	SECTOR_DAMAGED,
 	TAIL_AMBIGUOUS,
 	UNKNOWN_RECORD,
-} from "../status";
-import { restoreHeader } from "./lost-header";
-import { SectorRun } from "./sector-run";
+} from "../status.ts";
+import { restoreHeader } from "./lost-header.ts";
+import { SectorRun } from "./sector-run.ts";
 
 const NOTHING = -1;
 const U32 = 0x100000000;

@@ -13,15 +13,15 @@
  * A second kind of note says that the flash holds an old image of itself, because other members know of later boots
  * (core/replica/peers/boots.ts).
  */
-import { crc32c } from "../../bytes";
-import type { Limits } from "../../limits";
-import type { Flash } from "../../ports";
-import { identitySeed } from "../identity";
-import { PROGRAM_UNIT, recordBytesMax } from "../medium/layout";
-import { Medium } from "../medium/medium";
-import { SECRET_PLACE } from "../secret";
-import { isForgetful, READY, SUPERBLOCK_DAMAGED } from "../status";
-import { STAYS_DOWN, SUPERBLOCK_END, Superblock } from "../superblock";
+import { crc32c } from "../../bytes.ts";
+import type { Limits } from "../../limits.ts";
+import type { Flash } from "../../ports.ts";
+import { identitySeed } from "../identity.ts";
+import { PROGRAM_UNIT, recordBytesMax } from "../medium/layout.ts";
+import { Medium } from "../medium/medium.ts";
+import { SECRET_PLACE } from "../secret.ts";
+import { isForgetful, READY, SUPERBLOCK_DAMAGED } from "../status.ts";
+import { STAYS_DOWN, SUPERBLOCK_END, Superblock } from "../superblock.ts";
 
 /** "BNXT" in ASCII, little-endian: the node asks for its next incarnation. */
 const ASKS = 0x54584e42;

@@ -3,21 +3,21 @@
  * Acknowledged entries and votes may be missing, so no node may run from the result. It is only for a recovery by
  * force.
  */
-import type { Limits } from "../../limits";
-import type { Flash } from "../../ports";
-import { atOnce } from "../../slices";
-import { HardState } from "../hard-state";
-import { identitySeed } from "../identity";
-import { Journal } from "../journal";
-import { Log } from "../log";
-import { Layout, recordBytesMax } from "../medium/layout";
-import { Medium } from "../medium/medium";
-import { RECORD_RESTART, RECORD_TRUNCATION } from "../medium/record";
-import { SnapshotSlots } from "../snapshot-slots";
-import { READY } from "../status";
-import { Superblock } from "../superblock";
-import { guessMoves } from "./lost-moves";
-import { Recovery } from "./recovery";
+import type { Limits } from "../../limits.ts";
+import type { Flash } from "../../ports.ts";
+import { atOnce } from "../../slices.ts";
+import { HardState } from "../hard-state.ts";
+import { identitySeed } from "../identity.ts";
+import { Journal } from "../journal.ts";
+import { Log } from "../log.ts";
+import { Layout, recordBytesMax } from "../medium/layout.ts";
+import { Medium } from "../medium/medium.ts";
+import { RECORD_RESTART, RECORD_TRUNCATION } from "../medium/record.ts";
+import { SnapshotSlots } from "../snapshot-slots.ts";
+import { READY } from "../status.ts";
+import { Superblock } from "../superblock.ts";
+import { guessMoves } from "./lost-moves.ts";
+import { Recovery } from "./recovery.ts";
 
 /**
  * Opens a damaged journal for reading only.

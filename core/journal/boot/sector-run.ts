@@ -1,15 +1,15 @@
 /**
  * Finds the log's sectors by their headers: the longest run of successive sequence numbers that ends with the highest.
  */
-import type { Slices } from "../../slices";
-import type { HardState } from "../hard-state";
-import type { Log } from "../log";
-import { FORMAT_VERSION, SECTOR_HEADER_BYTES } from "../medium/layout";
-import type { Medium } from "../medium/medium";
-import { SectorHeader } from "../medium/sector";
-import { gapEnd } from "../slot-moves";
-import { LOG_GAP, READY, SECTOR_DAMAGED, UNKNOWN_FORMAT } from "../status";
-import { hasFirstRecord } from "./lost-header";
+import type { Slices } from "../../slices.ts";
+import type { HardState } from "../hard-state.ts";
+import type { Log } from "../log.ts";
+import { FORMAT_VERSION, SECTOR_HEADER_BYTES } from "../medium/layout.ts";
+import type { Medium } from "../medium/medium.ts";
+import { SectorHeader } from "../medium/sector.ts";
+import { gapEnd } from "../slot-moves.ts";
+import { LOG_GAP, READY, SECTOR_DAMAGED, UNKNOWN_FORMAT } from "../status.ts";
+import { hasFirstRecord } from "./lost-header.ts";
 
 const HEADERS_PER_SLICE = 128;
 

@@ -13,10 +13,10 @@
  * Each program unit is programmed only once between two erases, because flash with ECC or encryption allows no more. So
  * the format has no status bits that are cleared later.
  */
-import { assert } from "../../assert";
-import { ENTRY_HEADER_BYTES } from "../../entry";
-import type { Limits } from "../../limits";
-import type { Flash } from "../../ports";
+import { assert } from "../../assert.ts";
+import { ENTRY_HEADER_BYTES } from "../../entry.ts";
+import type { Limits } from "../../limits.ts";
+import type { Flash } from "../../ports.ts";
 
 /** Bytes of a program unit: the smallest piece of flash that the journal programs. */
 export const PROGRAM_UNIT = 16;

@@ -2,11 +2,11 @@
  * The journal's access to the flash, with what all its parts share: a scratch buffer for reads, the seed of all
  * checksums, and counters. It also replaces a worn-out sector with the spare sector (docs/internals/design.md#wear).
  */
-import { assert } from "../../assert";
-import { compare, isFilled } from "../../bytes";
-import { FLASH_WORN_TEXT, type Flash } from "../../ports";
-import { LOG_SECTOR } from "./layout";
-import { SparedFlash } from "./spared-flash";
+import { assert } from "../../assert.ts";
+import { compare, isFilled } from "../../bytes.ts";
+import { FLASH_WORN_TEXT, type Flash } from "../../ports.ts";
+import { LOG_SECTOR } from "./layout.ts";
+import { SparedFlash } from "./spared-flash.ts";
 
 /**
  * A byte of erased flash. A sector whose erase was interrupted may read as blank now and as something else later. So a

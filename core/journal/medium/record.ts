@@ -21,8 +21,8 @@
  * name of the record before, so the records form a chain that reveals a lost write. In the first record of a sector,
  * `previous` is the CRC of the sector's header.
  */
-import { crc32c } from "../../bytes";
-import { aligned, PROGRAM_UNIT, RECORD_HEADER_BYTES, TRAILER_BYTES } from "./layout";
+import { crc32c } from "../../bytes.ts";
+import { aligned, PROGRAM_UNIT, RECORD_HEADER_BYTES, TRAILER_BYTES } from "./layout.ts";
 
 /** Entries from `first index` on. They replace the log from there on. */
 export const RECORD_ENTRIES = 1;

@@ -12,10 +12,10 @@
  * The ring is also the log's index in RAM: it keeps the lowest log index of each sector.
  */
 
-import { assert } from "../../assert";
-import { Columns } from "../../columns";
-import { type Layout, PROGRAM_UNIT } from "./layout";
-import { type Medium, REGION_LOG } from "./medium";
+import { assert } from "../../assert.ts";
+import { Columns } from "../../columns.ts";
+import { type Layout, PROGRAM_UNIT } from "./layout.ts";
+import { type Medium, REGION_LOG } from "./medium.ts";
 
 /** Sectors that only urgent entries, truncations and restarts may open. */
 const RESERVE_SECTORS = 2;

@@ -13,10 +13,10 @@
  * after that record are torn and were never acknowledged. Replay always skips them, even if they later read as a
  * record.
  */
-import { crc32c, fill } from "../../bytes";
-import { FORMAT_VERSION, SECTOR_HEADER_BYTES } from "./layout";
-import { BLANK, type Medium } from "./medium";
-import { NO_TERM } from "./record";
+import { crc32c, fill } from "../../bytes.ts";
+import { FORMAT_VERSION, SECTOR_HEADER_BYTES } from "./layout.ts";
+import { BLANK, type Medium } from "./medium.ts";
+import { NO_TERM } from "./record.ts";
 
 /** "LS" in ASCII, little-endian. */
 const MAGIC = 0x534c;

@@ -2,7 +2,7 @@
  * A view of a flash in which the last sector replaces a worn-out sector (docs/internals/design.md#wear). It is used
  * only once a sector has worn out.
  */
-import type { Flash } from "../../ports";
+import type { Flash } from "../../ports.ts";
 
 export class SparedFlash implements Flash {
 	readonly size: number;

@@ -2,8 +2,8 @@
  * A change of the configuration that is under way at the leader, and the buffers in which a node builds and reads
  * configurations.
  */
-import { Configuration, isVoting, NOBODY, ROLE_NONE } from "../../configuration";
-import { NO_CALL } from "./proposals";
+import { Configuration, isVoting, NOBODY, ROLE_NONE } from "../../configuration.ts";
+import { NO_CALL } from "./proposals.ts";
 
 /** Encodes a configuration in the payload of an entry. The caller supplies it: the consensus core knows no encoding. */
 export interface ConfigurationEncoding {

@@ -2,8 +2,8 @@
  * Completions that the caller has not taken yet: calls that were refused or have no known outcome, and granted reads.
  */
 
-import { assert } from "../../assert";
-import { Columns } from "../../columns";
+import { assert } from "../../assert.ts";
+import { Columns } from "../../columns.ts";
 
 export class Completions {
 	/** The call of the completion that was taken last. */

@@ -1,7 +1,7 @@
 /**
  * The leader's latest rounds and when it opened each, for leases. The rule and its proof are in rules/lease.ts.
  */
-import { Columns } from "../../columns";
+import { Columns } from "../../columns.ts";
 
 /** How many rounds are remembered. Only heartbeat rounds are stored, and a lease never needs more than this many. */
 const ROUNDS = 16;

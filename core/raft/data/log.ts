@@ -13,12 +13,12 @@
  *   |  5  |  6  |        |  2  |  3  |  4  | gap |
  *               tail     head              wrapEnd
  */
-import { assert } from "../../assert";
-import { copy, findEntries } from "../../bytes";
-import { ENTRY_CONFIGURATION, ENTRY_HEADER_BYTES, ENTRY_WITHHELD, writeEntryHeader } from "../../entry";
-import type { Limits } from "../../limits";
-import type { Message } from "./messages";
-import { TermRuns } from "./term-runs";
+import { assert } from "../../assert.ts";
+import { copy, findEntries } from "../../bytes.ts";
+import { ENTRY_CONFIGURATION, ENTRY_HEADER_BYTES, ENTRY_WITHHELD, writeEntryHeader } from "../../entry.ts";
+import type { Limits } from "../../limits.ts";
+import type { Message } from "./messages.ts";
+import { TermRuns } from "./term-runs.ts";
 
 /** Returned by `append` for entries that no correct leader sends. */
 export const MALFORMED = -1;

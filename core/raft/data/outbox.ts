@@ -4,10 +4,10 @@
  * on the driver's care.
  */
 
-import { assert } from "../../assert";
-import { compare } from "../../bytes";
-import { Columns } from "../../columns";
-import { APPEND_LAST_INDEX, COLUMNS_MAX, KIND, TERM } from "./messages";
+import { assert } from "../../assert.ts";
+import { compare } from "../../bytes.ts";
+import { Columns } from "../../columns.ts";
+import { APPEND_LAST_INDEX, COLUMNS_MAX, KIND, TERM } from "./messages.ts";
 
 /** Returned where there is no send. */
 export const NO_SEND = -1;

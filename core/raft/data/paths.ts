@@ -19,9 +19,9 @@
  *
  * An entry cannot be divided, so an entry of any length is sent alone. A chunk is never shorter than a minimum.
  */
-import { Columns } from "../../columns";
-import { ENTRY_HEADER_BYTES } from "../../entry";
-import { APPEND_OVERHEAD_BYTES, DATAGRAM_BYTES } from "../../limits";
+import { Columns } from "../../columns.ts";
+import { ENTRY_HEADER_BYTES } from "../../entry.ts";
+import { APPEND_OVERHEAD_BYTES, DATAGRAM_BYTES } from "../../limits.ts";
 
 /** The most bytes of entries in one append, which is one datagram and never fragmented. */
 export const ENTRIES_BYTES_MAX = DATAGRAM_BYTES - APPEND_OVERHEAD_BYTES;

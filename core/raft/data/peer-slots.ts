@@ -3,8 +3,8 @@
  * masks and rows of the outbox refer to a node. It means the same incarnation of the same node for
  * as long as anything here may refer to it.
  */
-import { Columns } from "../../columns";
-import { NOBODY } from "../../configuration";
+import { Columns } from "../../columns.ts";
+import { NOBODY } from "../../configuration.ts";
 
 // How a leader treats the node at a slot.
 /** Not a replication target. */

@@ -6,9 +6,9 @@
  *   ──────────┼──────────────────┼──────────────── last index
  *         durableIndex      writtenIndex
  */
-import { assert } from "../../assert";
-import { NOBODY } from "../../configuration";
-import type { Log } from "./log";
+import { assert } from "../../assert.ts";
+import { NOBODY } from "../../configuration.ts";
+import type { Log } from "./log.ts";
 
 /**
  * One write, in the order in which it goes to flash: hard state, then entries. The entries replace everything that the

@@ -7,10 +7,10 @@
  *   SNAPSHOT   the peer is behind the log's base: one chunk at a time
  */
 
-import { assert } from "../../assert";
-import { Columns } from "../../columns";
-import { NOBODY } from "../../configuration";
-import { Paths } from "./paths";
+import { assert } from "../../assert.ts";
+import { Columns } from "../../columns.ts";
+import { NOBODY } from "../../configuration.ts";
+import { Paths } from "./paths.ts";
 
 export const PROBE = 0;
 export const REPLICATE = 1;

@@ -3,11 +3,11 @@
  * term, so the index alone identifies an entry. When the leader steps down, all calls complete at once.
  */
 
-import { assert } from "../../assert";
-import { Columns } from "../../columns";
-import { OUTCOME_UNKNOWN } from "../../reasons";
-import { INDEX_LAST } from "./claims";
-import type { Completions } from "./completions";
+import { assert } from "../../assert.ts";
+import { Columns } from "../../columns.ts";
+import { OUTCOME_UNKNOWN } from "../../reasons.ts";
+import { INDEX_LAST } from "./claims.ts";
+import type { Completions } from "./completions.ts";
 
 /** Returned by `take` for an entry that no call of this node waits for. */
 export const NO_CALL = 0;

@@ -1,6 +1,6 @@
 /** The arithmetic of majorities: pure, and the same for commits, reads, votes and check-quorum. */
-import { Columns } from "../../columns";
-import { type Configuration, isVoting } from "../../configuration";
+import { Columns } from "../../columns.ts";
+import { type Configuration, isVoting } from "../../configuration.ts";
 
 /**
  * Which slots vote. While a configuration is joint, a decision needs a majority of the new voters and a majority of the

@@ -1,5 +1,5 @@
 /** The linearizable reads that wait at a node. */
-import { Columns } from "../../columns";
+import { Columns } from "../../columns.ts";
 
 /** Round of a read that waits for the leader to open its next round. */
 const UNOPENED = 0;

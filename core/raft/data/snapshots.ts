@@ -1,5 +1,5 @@
 /** What a node knows about its own snapshot, and about the snapshot that it receives. */
-import { NOBODY } from "../../configuration";
+import { NOBODY } from "../../configuration.ts";
 
 /** The numbers that identify a snapshot. */
 class SnapshotName {

@@ -3,8 +3,8 @@
  * matching checks need no flash for entries that have left RAM. Terms never fall along a log.
  */
 
-import { assert } from "../../assert";
-import { Columns } from "../../columns";
+import { assert } from "../../assert.ts";
+import { Columns } from "../../columns.ts";
 
 export class TermRuns {
 	/** Run r covers the indices from `first[r]` to before `first[r + 1]`. The first run begins at the log's base. */

@@ -1,8 +1,8 @@
 /**
  * A transfer of leadership that is under way at the leader. The rule is in rules/transfer.ts.
  */
-import { NOBODY } from "../../configuration";
-import { NO_CALL } from "./proposals";
+import { NOBODY } from "../../configuration.ts";
+import { NO_CALL } from "./proposals.ts";
 
 export class Transfer {
 	/** Leader: slot of the member that must lead next, or NOBODY if no transfer is under way. */

@@ -2,12 +2,12 @@
  * AppendEntries at the follower: the log matching property is kept here and nowhere else.
  * Raft §5.3, figure 2 "Receiver implementation" 2 to 5.
  */
-import { assert } from "../../assert";
-import { ENTRY_HEADER_BYTES } from "../../entry";
-import { EVENT_LOG_FULL, EVENT_TRUNCATED } from "../../events";
-import { FAR_INDEXES } from "../data/claims";
-import { COUNTER_CONFLICTS, COUNTER_FULL } from "../data/counters";
-import { MALFORMED } from "../data/log";
+import { assert } from "../../assert.ts";
+import { ENTRY_HEADER_BYTES } from "../../entry.ts";
+import { EVENT_LOG_FULL, EVENT_TRUNCATED } from "../../events.ts";
+import { FAR_INDEXES } from "../data/claims.ts";
+import { COUNTER_CONFLICTS, COUNTER_FULL } from "../data/counters.ts";
+import { MALFORMED } from "../data/log.ts";
 import {
 	APPEND_COMMIT_INDEX,
 	APPEND_CONFLICT,
@@ -16,15 +16,15 @@ import {
 	APPEND_PREVIOUS_TERM,
 	APPEND_ROUND,
 	type Message,
-} from "../data/messages";
-import { RECORD_BYTES } from "../data/proposals";
-import { hearLeader } from "../roles";
-import { COMMITTED_ENTRY, contradict, doubt, ignore, isCredible } from "../rules/credibility";
-import { cutConfiguration, takeConfigurations } from "../rules/membership";
-import { defersEntries } from "../rules/pace";
-import { leaveQuiescence } from "../rules/quiescence";
-import { acknowledgeAppend, refuseAppend, requestChunk } from "../rules/send";
-import type { RaftState } from "../state";
+} from "../data/messages.ts";
+import { RECORD_BYTES } from "../data/proposals.ts";
+import { hearLeader } from "../roles.ts";
+import { COMMITTED_ENTRY, contradict, doubt, ignore, isCredible } from "../rules/credibility.ts";
+import { cutConfiguration, takeConfigurations } from "../rules/membership.ts";
+import { defersEntries } from "../rules/pace.ts";
+import { leaveQuiescence } from "../rules/quiescence.ts";
+import { acknowledgeAppend, refuseAppend, requestChunk } from "../rules/send.ts";
+import type { RaftState } from "../state.ts";
 
 /**
  * Takes the entries after the previous index if the logs agree there, and answers the leader.

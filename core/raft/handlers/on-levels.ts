@@ -1,12 +1,12 @@
 /** LEVELS: the leader asks a node which cluster levels it speaks, and the node answers. */
-import { FIRST_LEVEL, LEVELS_AHEAD } from "../data/levels";
-import { LEVELS_ASKS, LEVELS_HIGHEST, LEVELS_LOWEST, LEVELS_QUESTION, type Message } from "../data/messages";
-import { NO_PEER } from "../data/peer-slots";
-import { LEADER } from "../data/role";
-import { advanceDraft } from "../rules/change";
-import { ignore } from "../rules/credibility";
-import { reportLevels } from "../rules/send";
-import type { RaftState } from "../state";
+import { FIRST_LEVEL, LEVELS_AHEAD } from "../data/levels.ts";
+import { LEVELS_ASKS, LEVELS_HIGHEST, LEVELS_LOWEST, LEVELS_QUESTION, type Message } from "../data/messages.ts";
+import { NO_PEER } from "../data/peer-slots.ts";
+import { LEADER } from "../data/role.ts";
+import { advanceDraft } from "../rules/change.ts";
+import { ignore } from "../rules/credibility.ts";
+import { reportLevels } from "../rules/send.ts";
+import type { RaftState } from "../state.ts";
 
 /**
  * Answers a leader's request for this node's levels, or records a peer's levels at the leader.

@@ -2,13 +2,13 @@
  * QUIET_REQUEST at the follower, and QUIET_RESPONSE at the leader: a cluster that has nothing to do stops its
  * heartbeats (rules/quiescence.ts).
  */
-import { EVENT_QUIET } from "../../events";
-import { FAR_ROUNDS } from "../data/claims";
-import { type Message, QUIET_REQUEST_INDEX, QUIET_REQUEST_ROUND, QUIET_RESPONSE_ROUND } from "../data/messages";
-import { FOLLOWER, LEADER } from "../data/role";
-import { hasAppliedAll, quiesce } from "../rules/quiescence";
-import { respondToQuiescence } from "../rules/send";
-import type { RaftState } from "../state";
+import { EVENT_QUIET } from "../../events.ts";
+import { FAR_ROUNDS } from "../data/claims.ts";
+import { type Message, QUIET_REQUEST_INDEX, QUIET_REQUEST_ROUND, QUIET_RESPONSE_ROUND } from "../data/messages.ts";
+import { FOLLOWER, LEADER } from "../data/role.ts";
+import { hasAppliedAll, quiesce } from "../rules/quiescence.ts";
+import { respondToQuiescence } from "../rules/send.ts";
+import type { RaftState } from "../state.ts";
 
 /** The follower quiesces if its log ends where the leader thinks it does, and if it has answered no later round. */
 export function onQuietRequest(node: RaftState, message: Message): void {

@@ -1,15 +1,15 @@
 /**
  * READ_INDEX_REQUEST at the leader, and READ_INDEX_RESPONSE at the follower that asked (thesis §6.4).
  */
-import { COUNTER_LEASE_READS } from "../data/counters";
-import { type Message, READ_INDEX_RESPONSE_INDEX, READ_INDEX_TOKEN } from "../data/messages";
-import { LEADER } from "../data/role";
-import { doubt } from "../rules/credibility";
-import { askIndex, releaseFollowerReads } from "../rules/follower-reads";
-import { holdsLease } from "../rules/lease";
-import { wakeGroup } from "../rules/quiescence";
-import { respondToReadIndex } from "../rules/send";
-import type { RaftState } from "../state";
+import { COUNTER_LEASE_READS } from "../data/counters.ts";
+import { type Message, READ_INDEX_RESPONSE_INDEX, READ_INDEX_TOKEN } from "../data/messages.ts";
+import { LEADER } from "../data/role.ts";
+import { doubt } from "../rules/credibility.ts";
+import { askIndex, releaseFollowerReads } from "../rules/follower-reads.ts";
+import { holdsLease } from "../rules/lease.ts";
+import { wakeGroup } from "../rules/quiescence.ts";
+import { respondToReadIndex } from "../rules/send.ts";
+import type { RaftState } from "../state.ts";
 
 /**
  * Handles a follower's request for a read index. While an earlier request of that follower waits, the leader drops the

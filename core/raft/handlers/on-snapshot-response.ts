@@ -1,19 +1,19 @@
 /** The response to a chunk of a snapshot, at the leader. */
-import { hearPeer } from "../commit";
+import { hearPeer } from "../commit.ts";
 import {
 	type Message,
 	SNAPSHOT_RESPONSE_INDEX,
 	SNAPSHOT_RESPONSE_OFFSET,
 	SNAPSHOT_RESPONSE_ROUND,
-} from "../data/messages";
-import { NO_PEER, WITNESS_PEER } from "../data/peer-slots";
-import { SNAPSHOT } from "../data/progress";
-import { LEADER } from "../data/role";
-import { ignore } from "../rules/credibility";
-import { chunkLength, notePath } from "../rules/paths";
-import { sendChunk, sendState, startSnapshot } from "../rules/snapshot";
-import { help } from "../rules/snapshot-source";
-import type { RaftState } from "../state";
+} from "../data/messages.ts";
+import { NO_PEER, WITNESS_PEER } from "../data/peer-slots.ts";
+import { SNAPSHOT } from "../data/progress.ts";
+import { LEADER } from "../data/role.ts";
+import { ignore } from "../rules/credibility.ts";
+import { chunkLength, notePath } from "../rules/paths.ts";
+import { sendChunk, sendState, startSnapshot } from "../rules/snapshot.ts";
+import { help } from "../rules/snapshot-source.ts";
+import type { RaftState } from "../state.ts";
 
 /** Sends the chunk that the peer asks for. After a late response, the chunk is sent only with the next heartbeat. */
 export function onSnapshotResponse(node: RaftState, message: Message): void {

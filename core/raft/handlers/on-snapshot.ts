@@ -2,11 +2,11 @@
  * InstallSnapshot at the follower (Raft §7). A snapshot is identified by index, term, size and hash, so chunks of two
  * snapshots never mix (pitfall 63). The caller stores each chunk, and then calls `Raft.snapshotStored`.
  */
-import { assert } from "../../assert";
-import type { Configuration } from "../../configuration";
-import { NOBODY } from "../../configuration";
-import { EVENT_SNAPSHOT_BEGIN, EVENT_SNAPSHOT_INSTALLED } from "../../events";
-import { COUNTER_SNAPSHOTS_INSTALLED } from "../data/counters";
+import { assert } from "../../assert.ts";
+import type { Configuration } from "../../configuration.ts";
+import { NOBODY } from "../../configuration.ts";
+import { EVENT_SNAPSHOT_BEGIN, EVENT_SNAPSHOT_INSTALLED } from "../../events.ts";
+import { COUNTER_SNAPSHOTS_INSTALLED } from "../data/counters.ts";
 import {
 	type Message,
 	SNAPSHOT_ENTRY_TERM,
@@ -15,17 +15,17 @@ import {
 	SNAPSHOT_OFFSET,
 	SNAPSHOT_ROUND,
 	SNAPSHOT_SIZE,
-} from "../data/messages";
-import { FOLLOWER } from "../data/role";
-import type { IncomingSnapshot } from "../data/snapshots";
-import { hearLeader } from "../roles";
-import { releaseFollowerReads } from "../rules/follower-reads";
-import { replaceConfiguration } from "../rules/membership";
-import { acknowledgeAppend, requestChunk } from "../rules/send";
-import { isReceivingSnapshot } from "../rules/snapshot";
-import { askHelper, hasHelper, hearHelper, isOffered, takeOffer } from "../rules/snapshot-source";
-import { hearsLeader } from "../rules/timers";
-import type { RaftState } from "../state";
+} from "../data/messages.ts";
+import { FOLLOWER } from "../data/role.ts";
+import type { IncomingSnapshot } from "../data/snapshots.ts";
+import { hearLeader } from "../roles.ts";
+import { releaseFollowerReads } from "../rules/follower-reads.ts";
+import { replaceConfiguration } from "../rules/membership.ts";
+import { acknowledgeAppend, requestChunk } from "../rules/send.ts";
+import { isReceivingSnapshot } from "../rules/snapshot.ts";
+import { askHelper, hasHelper, hearHelper, isOffered, takeOffer } from "../rules/snapshot-source.ts";
+import { hearsLeader } from "../rules/timers.ts";
+import type { RaftState } from "../state.ts";
 
 /**
  * Handles one chunk of a snapshot, from the leader or from a helper (rules/snapshot-source.ts).

@@ -1,14 +1,14 @@
 /**
  * TimeoutNow (thesis §3.10): the leader asks this node to stand for election at once.
  */
-import { type Message, TERM_MAX, TIMEOUT_NOW_SEQUENCE } from "../data/messages";
-import { LEADER } from "../data/role";
-import { startElection } from "../roles";
-import { ignore } from "../rules/credibility";
-import { sendTimeoutNow } from "../rules/send";
-import { mayCampaign, mayLead } from "../rules/successors";
-import { giveUp, isAhead } from "../rules/transfer";
-import type { RaftState } from "../state";
+import { type Message, TERM_MAX, TIMEOUT_NOW_SEQUENCE } from "../data/messages.ts";
+import { LEADER } from "../data/role.ts";
+import { startElection } from "../roles.ts";
+import { ignore } from "../rules/credibility.ts";
+import { sendTimeoutNow } from "../rules/send.ts";
+import { mayCampaign, mayLead } from "../rules/successors.ts";
+import { giveUp, isAhead } from "../rules/transfer.ts";
+import type { RaftState } from "../state.ts";
 
 /**
  * The target stands for election at once, without a pre-vote, because the leader itself asks for it. The TimeoutNow is

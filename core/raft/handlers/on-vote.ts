@@ -2,7 +2,7 @@
  * RequestVote and the pre-vote before it, at the voter and at the candidate: Raft §5.2, figure 2 "RequestVote RPC";
  * thesis §9.6 for pre-votes.
  */
-import { NOBODY } from "../../configuration";
+import { NOBODY } from "../../configuration.ts";
 import {
 	type Message,
 	PRE_VOTE_LAST_INDEX,
@@ -14,15 +14,15 @@ import {
 	VOTE_LAST_INDEX,
 	VOTE_LAST_TERM,
 	VOTE_RESPONSE_GRANTED,
-} from "../data/messages";
-import { isQuorum } from "../data/quorum";
-import { CANDIDATE, PRE_CANDIDATE } from "../data/role";
-import { countVote, grantVote, startElection } from "../roles";
-import { mayVoteWith } from "../rules/credibility";
-import { wakeGroup } from "../rules/quiescence";
-import { respondToPreVote, respondToVote } from "../rules/send";
-import { hearsLeader } from "../rules/timers";
-import type { RaftState } from "../state";
+} from "../data/messages.ts";
+import { isQuorum } from "../data/quorum.ts";
+import { CANDIDATE, PRE_CANDIDATE } from "../data/role.ts";
+import { countVote, grantVote, startElection } from "../roles.ts";
+import { mayVoteWith } from "../rules/credibility.ts";
+import { wakeGroup } from "../rules/quiescence.ts";
+import { respondToPreVote, respondToVote } from "../rules/send.ts";
+import { hearsLeader } from "../rules/timers.ts";
+import type { RaftState } from "../state.ts";
 
 /** Answers whether this node would grant a real vote. Its term and vote stay as they are. */
 export function onPreVoteRequest(node: RaftState, message: Message): void {

@@ -4,8 +4,8 @@
  * would not hold up commits for longer either (thesis §4.2.1, pitfall 56). Rounds are measured at heartbeats, so
  * messages cost nothing extra.
  */
-import { NO_PEER } from "../data/peer-slots";
-import type { RaftState } from "../state";
+import { NO_PEER } from "../data/peer-slots.ts";
+import type { RaftState } from "../state.ts";
 
 /** Called with each heartbeat: starts the next round of each peer whose last one has ended. */
 export function observeRounds(node: RaftState): void {

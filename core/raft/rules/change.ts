@@ -5,11 +5,11 @@
  *   C_old ──── C_old,new appended ──── committed: C_new appended ──── committed: done
  *   majority   majority of both                   majority of C_new
  */
-import { assert } from "../../assert";
-import { NO_ROOM } from "../../bytes";
-import { type Configuration, isVoting, isWitness, NOBODY, ROLE_NONE, ROLE_VOTER } from "../../configuration";
-import { ENTRY_CONFIGURATION, ENTRY_HEADER_BYTES } from "../../entry";
-import { EVENT_CONFIGURATION_COMMITTED } from "../../events";
+import { assert } from "../../assert.ts";
+import { NO_ROOM } from "../../bytes.ts";
+import { type Configuration, isVoting, isWitness, NOBODY, ROLE_NONE, ROLE_VOTER } from "../../configuration.ts";
+import { ENTRY_CONFIGURATION, ENTRY_HEADER_BYTES } from "../../entry.ts";
+import { EVENT_CONFIGURATION_COMMITTED } from "../../events.ts";
 import {
 	ADDRESS_TAKEN,
 	BAD_CONFIGURATION,
@@ -26,20 +26,20 @@ import {
 	OUTCOME_UNKNOWN,
 	QUORUM_AT_RISK,
 	TRANSFERRING,
-} from "../../reasons";
-import type { Change } from "../data/change";
-import { differences, draftJoint, draftSimple, takesAddress } from "../data/change";
-import { speaks } from "../data/levels";
-import { INDEX_MAX } from "../data/messages";
-import { NO_PEER } from "../data/peer-slots";
-import { NO_CALL } from "../data/proposals";
-import { LEADER } from "../data/role";
-import type { RaftState } from "../state";
-import { isCaughtUp } from "./catch-up";
-import { judgeLevels } from "./levels";
-import { activateConfiguration } from "./membership";
-import { wakeGroup } from "./quiescence";
-import { askVoters, isOutOfReach, judgeVoters, selfSuffices } from "./reachable";
+} from "../../reasons.ts";
+import type { Change } from "../data/change.ts";
+import { differences, draftJoint, draftSimple, takesAddress } from "../data/change.ts";
+import { speaks } from "../data/levels.ts";
+import { INDEX_MAX } from "../data/messages.ts";
+import { NO_PEER } from "../data/peer-slots.ts";
+import { NO_CALL } from "../data/proposals.ts";
+import { LEADER } from "../data/role.ts";
+import type { RaftState } from "../state.ts";
+import { isCaughtUp } from "./catch-up.ts";
+import { judgeLevels } from "./levels.ts";
+import { activateConfiguration } from "./membership.ts";
+import { wakeGroup } from "./quiescence.ts";
+import { askVoters, isOutOfReach, judgeVoters, selfSuffices } from "./reachable.ts";
 
 /** How many indices at the end are reserved for no-ops. */
 const INDICES_LEFT = 0x1000;

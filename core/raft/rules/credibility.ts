@@ -9,9 +9,9 @@
  * number confirms the sender's term and last index, and moves the bound for that sender. So a node that was away for
  * very long rejoins after one HELLO, and no single datagram can exhaust a cluster's terms or indices.
  */
-import { NOBODY } from "../../configuration";
-import { EVENT_CONTRADICTION, EVENT_FAR, EVENT_NONSENSE } from "../../events";
-import { COUNTER_FAR, COUNTER_NONSENSE } from "../data/counters";
+import { NOBODY } from "../../configuration.ts";
+import { EVENT_CONTRADICTION, EVENT_FAR, EVENT_NONSENSE } from "../../events.ts";
+import { COUNTER_FAR, COUNTER_NONSENSE } from "../data/counters.ts";
 import {
 	APPEND_PREVIOUS_INDEX,
 	APPEND_REQUEST,
@@ -29,8 +29,8 @@ import {
 	VOTE_LAST_INDEX,
 	VOTE_LAST_TERM,
 	VOTE_REQUEST,
-} from "../data/messages";
-import type { RaftState } from "../state";
+} from "../data/messages.ts";
+import type { RaftState } from "../state.ts";
 
 /** In EVENT_CONTRADICTION: a second node claims to lead a term. */
 export const SECOND_LEADER = 1;

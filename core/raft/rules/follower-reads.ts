@@ -5,11 +5,11 @@
  * Each request has a token that always stands for the same calls. So a response with that token, however late or
  * duplicated, was made after those calls arrived (pitfall 34). A restarted node starts from a different token.
  */
-import { NOBODY } from "../../configuration";
-import { BUSY, DONE, LEADER_SILENT, NO_LEADER } from "../../reasons";
-import { INDEX_MAX } from "../data/messages";
-import type { RaftState } from "../state";
-import { requestReadIndex } from "./send";
+import { NOBODY } from "../../configuration.ts";
+import { BUSY, DONE, LEADER_SILENT, NO_LEADER } from "../../reasons.ts";
+import { INDEX_MAX } from "../data/messages.ts";
+import type { RaftState } from "../state.ts";
+import { requestReadIndex } from "./send.ts";
 
 /** @returns DONE if the read was accepted, else the reason */
 export function addFollowerRead(node: RaftState, call: number): number {

@@ -25,12 +25,12 @@
  * Once it is committed, a candidate without it is refused by a voter of any quorum, because its log is too short. A
  * candidate that has it needs a quorum of it, and in a joint one a quorum of both halves, as the lease does.
  */
-import { NOBODY } from "../../configuration";
-import { DONE } from "../../reasons";
-import { COUNTER_LEASE_READS } from "../data/counters";
-import { quorumValue } from "../data/quorum";
-import { LEADER } from "../data/role";
-import type { RaftState } from "../state";
+import { NOBODY } from "../../configuration.ts";
+import { DONE } from "../../reasons.ts";
+import { COUNTER_LEASE_READS } from "../data/counters.ts";
+import { quorumValue } from "../data/quorum.ts";
+import { LEADER } from "../data/role.ts";
+import type { RaftState } from "../state.ts";
 
 /**
  * Completes a read at once if a lease allows it.

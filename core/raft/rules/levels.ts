@@ -2,11 +2,11 @@
  * What the leader may propose at the cluster's level, and how nodes report which levels they speak. See data/levels.ts
  * for what a level is.
  */
-import { DONE, LEVEL_NOT_SPOKEN, NOT_READY } from "../../reasons";
-import { FIRST_LEVEL } from "../data/levels";
-import { NO_PEER } from "../data/peer-slots";
-import type { RaftState } from "../state";
-import { reportLevels } from "./send";
+import { DONE, LEVEL_NOT_SPOKEN, NOT_READY } from "../../reasons.ts";
+import { FIRST_LEVEL } from "../data/levels.ts";
+import { NO_PEER } from "../data/peer-slots.ts";
+import type { RaftState } from "../state.ts";
+import { reportLevels } from "./send.ts";
 
 /** True if a leader of this build, in a cluster of this level, may propose entries of a type. */
 export function hasEntries(node: RaftState, type: number): boolean {

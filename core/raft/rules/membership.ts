@@ -15,17 +15,17 @@
  * A third configuration, `change.settled`, is kept only to survive forged entries, which no real leader has sent
  * (`cutConfiguration`).
  */
-import { assert } from "../../assert";
-import type { Configuration } from "../../configuration";
-import { NOBODY } from "../../configuration";
-import { ENTRY_CONFIGURATION, ENTRY_HEADER_BYTES, entryLength } from "../../entry";
-import { EVENT_CONFIGURATION, EVENT_CONFIGURATION_CUT } from "../../events";
-import { LEVELS_AHEAD, speaks } from "../data/levels";
-import { FOLLOWER } from "../data/role";
-import type { RaftState } from "../state";
-import { freeUnusedSlots, isMemberAt, setPeers } from "./peers";
-import { priorityDelayOf } from "./successors";
-import { restartElectionTimer } from "./timers";
+import { assert } from "../../assert.ts";
+import type { Configuration } from "../../configuration.ts";
+import { NOBODY } from "../../configuration.ts";
+import { ENTRY_CONFIGURATION, ENTRY_HEADER_BYTES, entryLength } from "../../entry.ts";
+import { EVENT_CONFIGURATION, EVENT_CONFIGURATION_CUT } from "../../events.ts";
+import { LEVELS_AHEAD, speaks } from "../data/levels.ts";
+import { FOLLOWER } from "../data/role.ts";
+import type { RaftState } from "../state.ts";
+import { freeUnusedSlots, isMemberAt, setPeers } from "./peers.ts";
+import { priorityDelayOf } from "./successors.ts";
+import { restartElectionTimer } from "./timers.ts";
 
 /**
  * Brings the configurations among newly appended entries into force, in order.

@@ -20,15 +20,15 @@
  * The leader sees only what a member has stored, and storing an entry is cheaper than applying it. So a follower limits
  * its backlog of unapplied entries as a leader does, and refuses further entries as if its log were full.
  */
-import { NOBODY } from "../../configuration";
-import { INDEX_LAST } from "../data/claims";
-import { NO_PEER } from "../data/peer-slots";
-import { SNAPSHOT } from "../data/progress";
-import { RECORD_BYTES, STORAGE_RESERVE_BYTES } from "../data/proposals";
-import { FOLLOWER, LEADER } from "../data/role";
-import type { RaftState } from "../state";
-import { acknowledgeAppend } from "./send";
-import { awaitsHash } from "./snapshot";
+import { NOBODY } from "../../configuration.ts";
+import { INDEX_LAST } from "../data/claims.ts";
+import { NO_PEER } from "../data/peer-slots.ts";
+import { SNAPSHOT } from "../data/progress.ts";
+import { RECORD_BYTES, STORAGE_RESERVE_BYTES } from "../data/proposals.ts";
+import { FOLLOWER, LEADER } from "../data/role.ts";
+import type { RaftState } from "../state.ts";
+import { acknowledgeAppend } from "./send.ts";
+import { awaitsHash } from "./snapshot.ts";
 
 /** Heartbeats without progress after which a member no longer throttles writers. */
 const PACE_BEATS = 16;

@@ -2,11 +2,11 @@
  * How the leader finds out how large a datagram each path carries. With every heartbeat it judges what the peer has
  * answered. data/paths.ts explains the method and holds the numbers.
  */
-import { EVENT_PATH } from "../../events";
-import { CHUNK_BYTES_MIN } from "../data/paths";
-import { WITNESS_PEER } from "../data/peer-slots";
-import { PROBE, SNAPSHOT } from "../data/progress";
-import type { RaftState } from "../state";
+import { EVENT_PATH } from "../../events.ts";
+import { CHUNK_BYTES_MIN } from "../data/paths.ts";
+import { WITNESS_PEER } from "../data/peer-slots.ts";
+import { PROBE, SNAPSHOT } from "../data/progress.ts";
+import type { RaftState } from "../state.ts";
 
 /** If a peer was heard less than this many heartbeats ago, the heartbeat that it has just missed is its first. */
 const SILENT_BEATS = 2.5;

@@ -2,22 +2,22 @@
  * Which node has which peer slot, and which nodes a leader sends its log to. A slot is freed before another node gets
  * it, and nothing of the former node may count for the next one.
  */
-import { assert } from "../../assert";
-import type { Configuration } from "../../configuration";
-import { NOBODY } from "../../configuration";
-import { NOT_LEADER } from "../../reasons";
-import { FIRST_LEVEL } from "../data/levels";
+import { assert } from "../../assert.ts";
+import type { Configuration } from "../../configuration.ts";
+import { NOBODY } from "../../configuration.ts";
+import { NOT_LEADER } from "../../reasons.ts";
+import { FIRST_LEVEL } from "../data/levels.ts";
 import {
 	APPEND_REQUEST,
 	PRE_VOTE_REQUEST,
 	SNAPSHOT_REQUEST,
 	TRANSFER_VOTE_REQUEST,
 	VOTE_REQUEST,
-} from "../data/messages";
-import { FULL_PEER, NO_PEER, WITNESS_PEER } from "../data/peer-slots";
-import { FOLLOWER, LEADER } from "../data/role";
-import type { RaftState } from "../state";
-import { abandonFollowerReads } from "./follower-reads";
+} from "../data/messages.ts";
+import { FULL_PEER, NO_PEER, WITNESS_PEER } from "../data/peer-slots.ts";
+import { FOLLOWER, LEADER } from "../data/role.ts";
+import type { RaftState } from "../state.ts";
+import { abandonFollowerReads } from "./follower-reads.ts";
 
 /**
  * Sets the nodes that a leader sends its log to: the members, and those that only the previous configuration has, so

@@ -14,16 +14,16 @@
  * nothing for an election timeout, it stands for election. So if a leader dies while all are quiesced, no node notices
  * until there is something to do.
  */
-import { NOBODY } from "../../configuration";
-import { EVENT_QUIET } from "../../events";
-import { NO_PEER } from "../data/peer-slots";
-import { REPLICATE } from "../data/progress";
-import { LEADER } from "../data/role";
-import type { RaftState } from "../state";
-import { pingLeader } from "./follower-reads";
-import { requestQuiescence } from "./send";
-import { owesHandOver } from "./successors";
-import { restartElectionTimer, watchQuorum } from "./timers";
+import { NOBODY } from "../../configuration.ts";
+import { EVENT_QUIET } from "../../events.ts";
+import { NO_PEER } from "../data/peer-slots.ts";
+import { REPLICATE } from "../data/progress.ts";
+import { LEADER } from "../data/role.ts";
+import type { RaftState } from "../state.ts";
+import { pingLeader } from "./follower-reads.ts";
+import { requestQuiescence } from "./send.ts";
+import { owesHandOver } from "./successors.ts";
+import { restartElectionTimer, watchQuorum } from "./timers.ts";
 
 /** Called with each heartbeat of a leader: asks all peers to quiesce if nothing has happened for `quietAfterMs`. */
 export function considerQuiescence(node: RaftState): void {

@@ -12,13 +12,13 @@
  * died since. A change that removes a dead node needs no response from it, so it stays possible (etcd-io/etcd#15710).
  * Leaving a joint configuration is never refused: both of its majorities were needed to commit it.
  */
-import { NOBODY } from "../../configuration";
-import { DONE, NOT_READY, QUORUM_AT_RISK } from "../../reasons";
-import { NO_PEER } from "../data/peer-slots";
-import { isQuorumOf } from "../data/quorum";
-import type { RaftState } from "../state";
-import { wakeGroup } from "./quiescence";
-import { openRound } from "./replicate";
+import { NOBODY } from "../../configuration.ts";
+import { DONE, NOT_READY, QUORUM_AT_RISK } from "../../reasons.ts";
+import { NO_PEER } from "../data/peer-slots.ts";
+import { isQuorumOf } from "../data/quorum.ts";
+import type { RaftState } from "../state.ts";
+import { wakeGroup } from "./quiescence.ts";
+import { openRound } from "./replicate.ts";
 
 /** For `isHeard`: a peer counts though it has answered no round. */
 const ANY_ROUND = -1;

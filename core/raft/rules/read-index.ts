@@ -4,11 +4,11 @@
  * after the read came, never a token of the client. Late and duplicated responses to earlier rounds prove nothing
  * (pitfall 34).
  */
-import { NOBODY } from "../../configuration";
-import { DONE, NOT_READY } from "../../reasons";
-import { quorumValue } from "../data/quorum";
-import type { RaftState } from "../state";
-import { respondToReadIndex } from "./send";
+import { NOBODY } from "../../configuration.ts";
+import { DONE, NOT_READY } from "../../reasons.ts";
+import { quorumValue } from "../data/quorum.ts";
+import type { RaftState } from "../state.ts";
+import { respondToReadIndex } from "./send.ts";
 
 /**
  * True if the next appends can confirm reads that wait. All reads that come while a round is under way share the next

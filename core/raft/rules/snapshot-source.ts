@@ -17,16 +17,16 @@
  * then no other node can lead until it is repaired. A snapshot holds only committed entries, so it is safe to accept
  * from any member.
  */
-import { NOBODY } from "../../configuration";
-import { type Message, SNAPSHOT_OFFSET, SNAPSHOT_RESPONSE_INDEX, SNAPSHOT_RESPONSE_OFFSET } from "../data/messages";
-import { CHUNK_BYTES_MIN } from "../data/paths";
-import { FULL_PEER } from "../data/peer-slots";
-import { LEADER } from "../data/role";
-import type { RaftState } from "../state";
-import { chunkLength } from "./paths";
-import { requestChunk, sendSnapshotChunk } from "./send";
-import { isReceivingSnapshot } from "./snapshot";
-import { hearsLeader } from "./timers";
+import { NOBODY } from "../../configuration.ts";
+import { type Message, SNAPSHOT_OFFSET, SNAPSHOT_RESPONSE_INDEX, SNAPSHOT_RESPONSE_OFFSET } from "../data/messages.ts";
+import { CHUNK_BYTES_MIN } from "../data/paths.ts";
+import { FULL_PEER } from "../data/peer-slots.ts";
+import { LEADER } from "../data/role.ts";
+import type { RaftState } from "../state.ts";
+import { chunkLength } from "./paths.ts";
+import { requestChunk, sendSnapshotChunk } from "./send.ts";
+import { isReceivingSnapshot } from "./snapshot.ts";
+import { hearsLeader } from "./timers.ts";
 
 /** The value of `incoming.leaderTerm` for a snapshot that a member offered while the node heard no leader. */
 const NO_LEADERS_TERM = 0;

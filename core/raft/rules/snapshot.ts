@@ -2,15 +2,15 @@
  * How the leader sends a snapshot to a peer that is behind its log, a chunk at a time (Raft §7). The peer says which
  * byte it wants next. So a lost, duplicated or late chunk costs one chunk, and snapshots never mix (pitfall 63).
  */
-import { assert } from "../../assert";
-import { NOBODY } from "../../configuration";
-import { EVENT_SNAPSHOT_SEND } from "../../events";
-import { CHUNK_BYTES_MIN } from "../data/paths";
-import { FULL_PEER } from "../data/peer-slots";
-import { SNAPSHOT } from "../data/progress";
-import type { RaftState } from "../state";
-import { chunkLength } from "./paths";
-import { requestChunk, sendSnapshotChunk } from "./send";
+import { assert } from "../../assert.ts";
+import { NOBODY } from "../../configuration.ts";
+import { EVENT_SNAPSHOT_SEND } from "../../events.ts";
+import { CHUNK_BYTES_MIN } from "../data/paths.ts";
+import { FULL_PEER } from "../data/peer-slots.ts";
+import { SNAPSHOT } from "../data/progress.ts";
+import type { RaftState } from "../state.ts";
+import { chunkLength } from "./paths.ts";
+import { requestChunk, sendSnapshotChunk } from "./send.ts";
 
 /**
  * Starts a snapshot, because the log no longer has the entry that the peer needs next (pitfall 60).

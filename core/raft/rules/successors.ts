@@ -1,7 +1,7 @@
 /** Which nodes may lead, and which of them would lead best. */
-import { NOBODY, ROLE_VOTER } from "../../configuration";
-import { REPLICATE } from "../data/progress";
-import type { RaftState } from "../state";
+import { NOBODY, ROLE_VOTER } from "../../configuration.ts";
+import { REPLICATE } from "../data/progress.ts";
+import type { RaftState } from "../state.ts";
 
 /**
  * True if this node may stand for election. Voters may. So may a voter that the latest configuration removes, until

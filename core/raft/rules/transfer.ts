@@ -10,8 +10,8 @@
  * So a late TimeoutNow has no effect on a target or voter that has answered a later round of the leader
  * (pitfalls 39, 70). The leader's lease rests on later rounds alone.
  */
-import { NOBODY } from "../../configuration";
-import { EVENT_TIMEOUT_NOW, EVENT_TRANSFER_BEGIN, EVENT_TRANSFER_END } from "../../events";
+import { NOBODY } from "../../configuration.ts";
+import { EVENT_TIMEOUT_NOW, EVENT_TRANSFER_BEGIN, EVENT_TRANSFER_END } from "../../events.ts";
 import {
 	BUSY,
 	DONE,
@@ -21,15 +21,15 @@ import {
 	OUTCOME_UNKNOWN,
 	TRANSFER_LOST,
 	TRANSFER_TIMEOUT,
-} from "../../reasons";
-import { FAR_ROUNDS } from "../data/claims";
-import { NO_CALL } from "../data/proposals";
-import { LEADER } from "../data/role";
-import type { RaftState } from "../state";
-import { wakeGroup } from "./quiescence";
-import { sendTimeoutNow } from "./send";
-import { chooseTarget, mayLead } from "./successors";
-import { watchQuorum } from "./timers";
+} from "../../reasons.ts";
+import { FAR_ROUNDS } from "../data/claims.ts";
+import { NO_CALL } from "../data/proposals.ts";
+import { LEADER } from "../data/role.ts";
+import type { RaftState } from "../state.ts";
+import { wakeGroup } from "./quiescence.ts";
+import { sendTimeoutNow } from "./send.ts";
+import { chooseTarget, mayLead } from "./successors.ts";
+import { watchQuorum } from "./timers.ts";
 
 /**
  * Hands leadership over to another voter. Proposals are refused meanwhile. The call completes with DONE when the target

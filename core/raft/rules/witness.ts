@@ -19,9 +19,9 @@
  * voter that keeps the state that the majority commits. A leader always has all of it, because only voters that keep
  * the state stand for election.
  */
-import { isVoting, ROLE_VOTER } from "../../configuration";
-import { LEADER } from "../data/role";
-import type { RaftState } from "../state";
+import { isVoting, ROLE_VOTER } from "../../configuration.ts";
+import { LEADER } from "../data/role.ts";
+import type { RaftState } from "../state.ts";
 
 /** @returns the last entry that a witness may be sent: a voter that keeps the state holds it durably */
 export function lastForWitness(node: RaftState): number {

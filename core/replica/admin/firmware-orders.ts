@@ -9,7 +9,7 @@
  * A client repeats an order until it gets an answer, even across a restart. So each order names its image, and a
  * duplicate changes nothing. The firmware port keeps all state, because a board's heap has no room for it.
  */
-import { readIntegers, writeIntegers } from "../../bytes";
+import { readIntegers, writeIntegers } from "../../bytes.ts";
 import {
 	FIRMWARE_COLUMNS,
 	FIRMWARE_INCOMING,
@@ -21,8 +21,8 @@ import {
 	type Firmware,
 	PHASE_CONFIRMED,
 	PHASE_ON_TRIAL,
-} from "../../ports";
-import { BAD_REQUEST, CONFLICT, DONE, NO_SPACE } from "../../reasons";
+} from "../../ports.ts";
+import { BAD_REQUEST, CONFLICT, DONE, NO_SPACE } from "../../reasons.ts";
 import {
 	REQUEST_LIMIT,
 	UPDATE_BEGIN,
@@ -32,9 +32,9 @@ import {
 	UPDATE_REJECT,
 	UPDATE_REVERT,
 	UPDATE_WRITE,
-} from "../../wire/client-messages";
-import type { Answers } from "../calls/answers";
-import { PAGE_BYTES } from "../calls/responder";
+} from "../../wire/client-messages.ts";
+import type { Answers } from "../calls/answers.ts";
+import { PAGE_BYTES } from "../calls/responder.ts";
 
 /**
  * Carries out the order that the responder has decoded, and answers with the state of the firmware slots. The reason is

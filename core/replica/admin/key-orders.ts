@@ -9,11 +9,11 @@
  * So members that are at neighbouring steps understand each other, and no step needs the log. Each step can be repeated.
  */
 
-import type { Medium } from "../../journal/medium/medium";
-import { changeSecrets, readSecrets, SECRET_BYTES, type Secrets } from "../../journal/secret";
-import { BAD_REQUEST, CONFLICT, DONE, NO_SPACE } from "../../reasons";
-import type { SealedNetwork } from "../../secure/network";
-import { KEYS_ADD, KEYS_REMOVE, KEYS_USE } from "../../wire/client-messages";
+import type { Medium } from "../../journal/medium/medium.ts";
+import { changeSecrets, readSecrets, SECRET_BYTES, type Secrets } from "../../journal/secret.ts";
+import { BAD_REQUEST, CONFLICT, DONE, NO_SPACE } from "../../reasons.ts";
+import type { SealedNetwork } from "../../secure/network.ts";
+import { KEYS_ADD, KEYS_REMOVE, KEYS_USE } from "../../wire/client-messages.ts";
 
 /**
  * Computes the cluster keys after one step of a rotation.

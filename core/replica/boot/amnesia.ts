@@ -16,15 +16,15 @@
  * The node sends only to a member that has just sent to it, about once a second. The leader sends HELLOs to silent
  * members (peers/hello.ts), so the node needs to know no address.
  */
-import { MembersPage } from "../../client/administration";
-import { Configuration, NOBODY, ROLE_LEARNER, ROLE_NONE, ROLE_WITNESS_LEARNER } from "../../configuration";
-import { EVENT_AMNESIA } from "../../events";
-import { findRemains, type Remains } from "../../journal/boot/remains";
-import { readSecrets } from "../../journal/secret";
-import { RETURNED } from "../../journal/superblock";
-import { DATAGRAM_BYTES, type Limits } from "../../limits";
-import { DONE, NOT_LEADER } from "../../reasons";
-import type { Slices } from "../../slices";
+import { MembersPage } from "../../client/administration.ts";
+import { Configuration, NOBODY, ROLE_LEARNER, ROLE_NONE, ROLE_WITNESS_LEARNER } from "../../configuration.ts";
+import { EVENT_AMNESIA } from "../../events.ts";
+import { findRemains, type Remains } from "../../journal/boot/remains.ts";
+import { readSecrets } from "../../journal/secret.ts";
+import { RETURNED } from "../../journal/superblock.ts";
+import { DATAGRAM_BYTES, type Limits } from "../../limits.ts";
+import { DONE, NOT_LEADER } from "../../reasons.ts";
+import type { Slices } from "../../slices.ts";
 import {
 	ClientMessage,
 	NONCE_HIGH,
@@ -39,14 +39,14 @@ import {
 	RESPONSE,
 	RESPONSE_LEADER,
 	RESPONSE_REASON,
-} from "../../wire/client-messages";
-import { Codec } from "../../wire/codec";
-import { ACCEPTED } from "../../wire/drops";
-import { CLIENT_ID, Frame } from "../../wire/frame";
-import { formattingNode, joiningConfiguration } from "../format";
-import type { NodePorts } from "../node-ports";
-import { CONFIGURATION_BYTES_MAX } from "../snapshot/head";
-import { waitingPorts } from "./sealed-ports";
+} from "../../wire/client-messages.ts";
+import { Codec } from "../../wire/codec.ts";
+import { ACCEPTED } from "../../wire/drops.ts";
+import { CLIENT_ID, Frame } from "../../wire/frame.ts";
+import { formattingNode, joiningConfiguration } from "../format.ts";
+import type { NodePorts } from "../node-ports.ts";
+import { CONFIGURATION_BYTES_MAX } from "../snapshot/head.ts";
+import { waitingPorts } from "./sealed-ports.ts";
 
 /** The shortest time between two questions. */
 const ASK_MS = 1000;

@@ -1,14 +1,14 @@
 /** Wraps a node's network in one that authenticates and encrypts ("seals") frames, if the flash has a cluster key. */
-import { assert } from "../../assert";
-import type { Identity } from "../../journal/identity";
-import type { Journal } from "../../journal/journal";
-import { readSecrets, settleSecrets } from "../../journal/secret";
-import { DATAGRAM_BYTES, type Limits } from "../../limits";
-import { HmacSeal } from "../../secure/hmac-seal";
-import { Keys } from "../../secure/keys";
-import { SealedNetwork } from "../../secure/network";
-import { WaitingNetwork } from "../../secure/waiting-network";
-import type { NodePorts } from "../node-ports";
+import { assert } from "../../assert.ts";
+import type { Identity } from "../../journal/identity.ts";
+import type { Journal } from "../../journal/journal.ts";
+import { readSecrets, settleSecrets } from "../../journal/secret.ts";
+import { DATAGRAM_BYTES, type Limits } from "../../limits.ts";
+import { HmacSeal } from "../../secure/hmac-seal.ts";
+import { Keys } from "../../secure/keys.ts";
+import { SealedNetwork } from "../../secure/network.ts";
+import { WaitingNetwork } from "../../secure/waiting-network.ts";
+import type { NodePorts } from "../node-ports.ts";
 
 /** @returns the keys of the flash; null if it has none */
 function keysOf({ cipher, flash }: NodePorts, identity: Identity): Keys | null {

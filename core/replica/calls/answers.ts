@@ -2,14 +2,14 @@
  * Opens a call for each client request, and answers it exactly once. A retried request joins its call that is under
  * way.
  */
-import { NO_ROOM } from "../../bytes";
-import { NOBODY } from "../../configuration";
-import type { Network } from "../../ports";
-import type { Message } from "../../raft/data/messages";
-import { NO_CALL } from "../../raft/data/proposals";
-import type { Raft } from "../../raft/raft";
-import { DONE, FORBIDDEN, NO_LEADER, NOT_LEADER, STATE_DIFFERS } from "../../reasons";
-import type { StateMachine } from "../../state-machine";
+import { NO_ROOM } from "../../bytes.ts";
+import { NOBODY } from "../../configuration.ts";
+import type { Network } from "../../ports.ts";
+import type { Message } from "../../raft/data/messages.ts";
+import { NO_CALL } from "../../raft/data/proposals.ts";
+import type { Raft } from "../../raft/raft.ts";
+import { DONE, FORBIDDEN, NO_LEADER, NOT_LEADER, STATE_DIFFERS } from "../../reasons.ts";
+import type { StateMachine } from "../../state-machine.ts";
 import {
 	type ClientMessage,
 	NONCE_HIGH,
@@ -27,11 +27,11 @@ import {
 	RESPONSE_REVISION,
 	RESPONSE_SESSION,
 	RESPONSE_TERM,
-} from "../../wire/client-messages";
-import type { Recorder } from "../recorder";
-import { Calls } from "./calls";
-import { leaderAgeMs } from "./node-reads";
-import type { Responder } from "./responder";
+} from "../../wire/client-messages.ts";
+import type { Recorder } from "../recorder.ts";
+import { Calls } from "./calls.ts";
+import { leaderAgeMs } from "./node-reads.ts";
+import type { Responder } from "./responder.ts";
 
 /** The checks of users' rights that other parts of a node need. kv/admission.ts implements and describes them. */
 interface Users {

@@ -9,9 +9,9 @@
  * for a long time, so they get at most half of the buffer, and reads always have the other half.
  */
 
-import { assert } from "../../assert";
-import { copy } from "../../bytes";
-import { Columns } from "../../columns";
+import { assert } from "../../assert.ts";
+import { copy } from "../../bytes.ts";
+import { Columns } from "../../columns.ts";
 
 /** Bytes for each call. Two keys of usual length take a third of it. */
 const BYTES_EACH = 96;

@@ -3,9 +3,9 @@
  * index into this table, from 1 on, or NO_CALL. The Raft core carries that number and gives it back exactly once.
  */
 
-import { assert } from "../../assert";
-import { Columns } from "../../columns";
-import { NO_CALL } from "../../raft/data/proposals";
+import { assert } from "../../assert.ts";
+import { Columns } from "../../columns.ts";
+import { NO_CALL } from "../../raft/data/proposals.ts";
 import {
 	NONCE_HIGH,
 	NONCE_LOW,
@@ -13,8 +13,8 @@ import {
 	OPERATION_WATCH,
 	REQUEST_NUMBER,
 	REQUEST_OPERATION,
-} from "../../wire/client-messages";
-import { CallStrings } from "./call-strings";
+} from "../../wire/client-messages.ts";
+import { CallStrings } from "./call-strings.ts";
 
 /** The call came from a client, in a datagram. */
 export const ORIGIN_CLIENT = 1;

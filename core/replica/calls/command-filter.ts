@@ -15,18 +15,18 @@
  * A copy can only be in an entry after the offer. The leader knows all of those: it has applied the entries of earlier
  * terms, and each unapplied entry has a call, which a copy joins. If it has forgotten one, it refuses the command.
  */
-import { readIntegers, writeIntegers } from "../../bytes";
-import { commandLength, ENTRY_HEADER_BYTES, entryLength, entryType } from "../../entry";
-import { TAGS_LEVEL } from "../../level";
-import { APPEND_OVERHEAD_BYTES, DATAGRAM_BYTES, type Limits } from "../../limits";
-import { OWNER_UNIT } from "../../opening";
-import { NO_CALL } from "../../raft/data/proposals";
-import type { Raft } from "../../raft/raft";
-import { BUSY, NOT_READY, REQUEST_TOO_LARGE, SESSION_EXPIRED } from "../../reasons";
-import type { Reply } from "../../reply";
-import type { StateMachine } from "../../state-machine";
-import { IDLE_MS, type Session } from "../../store/session";
-import { Sessions } from "../../store/sessions";
+import { readIntegers, writeIntegers } from "../../bytes.ts";
+import { commandLength, ENTRY_HEADER_BYTES, entryLength, entryType } from "../../entry.ts";
+import { TAGS_LEVEL } from "../../level.ts";
+import { APPEND_OVERHEAD_BYTES, DATAGRAM_BYTES, type Limits } from "../../limits.ts";
+import { OWNER_UNIT } from "../../opening.ts";
+import { NO_CALL } from "../../raft/data/proposals.ts";
+import type { Raft } from "../../raft/raft.ts";
+import { BUSY, NOT_READY, REQUEST_TOO_LARGE, SESSION_EXPIRED } from "../../reasons.ts";
+import type { Reply } from "../../reply.ts";
+import type { StateMachine } from "../../state-machine.ts";
+import { IDLE_MS, type Session } from "../../store/session.ts";
+import { Sessions } from "../../store/sessions.ts";
 import {
 	LANES,
 	NONCE_HIGH,
@@ -34,8 +34,8 @@ import {
 	REQUEST_LIMIT,
 	REQUEST_NUMBER,
 	RESPONSE_OFFER,
-} from "../../wire/client-messages";
-import type { Answers } from "./answers";
+} from "../../wire/client-messages.ts";
+import type { Answers } from "./answers.ts";
 
 /** A tag is the head of the command's request: its nonce, its number, its operation and its lane, in CBOR. */
 const TAG_INTEGERS = REQUEST_LIMIT;

@@ -7,13 +7,13 @@
  * timeout, and then ends as REVISION_NOT_REACHED.
  */
 
-import { assert } from "../../assert";
-import { Columns } from "../../columns";
-import { LEADER } from "../../raft/data/role";
-import type { Raft } from "../../raft/raft";
-import { DONE, NO_STATE, REVISION_NOT_REACHED } from "../../reasons";
-import type { StateMachine } from "../../state-machine";
-import { AGE_UNKNOWN, OPERATION_FOLLOWER_GET, OPERATION_FOLLOWER_RANGE } from "../../wire/client-messages";
+import { assert } from "../../assert.ts";
+import { Columns } from "../../columns.ts";
+import { LEADER } from "../../raft/data/role.ts";
+import type { Raft } from "../../raft/raft.ts";
+import { DONE, NO_STATE, REVISION_NOT_REACHED } from "../../reasons.ts";
+import type { StateMachine } from "../../state-machine.ts";
+import { AGE_UNKNOWN, OPERATION_FOLLOWER_GET, OPERATION_FOLLOWER_RANGE } from "../../wire/client-messages.ts";
 
 /**
  * Computes how stale this node's state may be. At a follower that is the time since it last heard the leader. At the

@@ -1,8 +1,13 @@
 /** Passes the reads of clients to the method `query` of a state machine of one's own. */
-import { BAD_REQUEST, DONE } from "../../reasons";
-import { OPERATION_FOLLOWER_GET, OPERATION_GET, OPERATION_LOCAL_GET, READ_RESPONSE } from "../../wire/client-messages";
-import { Queries } from "./queries";
-import { PAGE_BYTES } from "./responder";
+import { BAD_REQUEST, DONE } from "../../reasons.ts";
+import {
+	OPERATION_FOLLOWER_GET,
+	OPERATION_GET,
+	OPERATION_LOCAL_GET,
+	READ_RESPONSE,
+} from "../../wire/client-messages.ts";
+import { Queries } from "./queries.ts";
+import { PAGE_BYTES } from "./responder.ts";
 
 export class OwnQueries extends Queries {
 	protected hasOperation(operation: number): boolean {

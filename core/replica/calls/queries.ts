@@ -3,13 +3,13 @@
  * then read the state: `Reads` (kv/reads.ts) the key-value store, and `OwnQueries` (own-queries.ts) any other.
  */
 
-import type { Limits } from "../../limits";
-import { NO_CALL } from "../../raft/data/proposals";
-import { LEADER } from "../../raft/data/role";
-import type { Raft } from "../../raft/raft";
-import { BAD_REQUEST, BUSY, DONE, KEY_TOO_LARGE, NOT_LEADER, WATCH_LIMIT } from "../../reasons";
-import type { StateMachine } from "../../state-machine";
-import { WITHOUT_USERS } from "../../user-keys";
+import type { Limits } from "../../limits.ts";
+import { NO_CALL } from "../../raft/data/proposals.ts";
+import { LEADER } from "../../raft/data/role.ts";
+import type { Raft } from "../../raft/raft.ts";
+import { BAD_REQUEST, BUSY, DONE, KEY_TOO_LARGE, NOT_LEADER, WATCH_LIMIT } from "../../reasons.ts";
+import type { StateMachine } from "../../state-machine.ts";
+import { WITHOUT_USERS } from "../../user-keys.ts";
 import {
 	isLeaderRead,
 	isNodeRead,
@@ -21,13 +21,13 @@ import {
 	REQUEST_BYTES,
 	REQUEST_LIMIT,
 	REQUEST_OPERATION,
-} from "../../wire/client-messages";
-import { METRIC_READS_FAILED } from "../../wire/records";
-import { WORK_DATAGRAM, type Work } from "../../work";
-import type { Answers } from "./answers";
-import { ORIGIN_CLIENT } from "./calls";
-import { NodeReads } from "./node-reads";
-import { ReadQueue } from "./read-queue";
+} from "../../wire/client-messages.ts";
+import { METRIC_READS_FAILED } from "../../wire/records.ts";
+import { WORK_DATAGRAM, type Work } from "../../work.ts";
+import type { Answers } from "./answers.ts";
+import { ORIGIN_CLIENT } from "./calls.ts";
+import { NodeReads } from "./node-reads.ts";
+import { ReadQueue } from "./read-queue.ts";
 
 /**
  * A service that has work when time passes or entries are applied. A turn calls `check` only if the fields call for it.

@@ -3,8 +3,8 @@
  * half applied. The first read may take several turns. No entry is applied meanwhile, so that read sees a single
  * revision.
  */
-import { BUSY } from "../../reasons";
-import { READING, type Work } from "../../work";
+import { BUSY } from "../../reasons.ts";
+import { READING, type Work } from "../../work.ts";
 
 interface Reader {
 	/**

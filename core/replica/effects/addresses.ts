@@ -6,10 +6,10 @@
  * If a member is silent at a learned address, the node sends to its home again. It remembers the learned address too, so
  * that it can ask at both.
  */
-import { Columns } from "../../columns";
-import { EVENT_ADDRESS } from "../../events";
-import type { Trace } from "../../ports";
-import type { Raft } from "../../raft/raft";
+import { Columns } from "../../columns.ts";
+import { EVENT_ADDRESS } from "../../events.ts";
+import type { Trace } from "../../ports.ts";
+import type { Raft } from "../../raft/raft.ts";
 
 /** Number of ports: an endpoint is `address * PORTS + port`. */
 const PORTS = 0x10000;

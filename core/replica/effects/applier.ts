@@ -1,16 +1,16 @@
 /**
  * Applies committed entries to the state machine, in order, and hands the results to the clients that wait for them.
  */
-import { commandLength, ENTRY_CONFIGURATION, ENTRY_HEADER_BYTES, entryLength, entryType } from "../../entry";
-import type { Journal } from "../../journal/journal";
-import { ROTTEN } from "../../journal/log-reader";
-import { NO_CALL } from "../../raft/data/proposals";
-import type { Raft } from "../../raft/raft";
-import type { SlicedMachine } from "../../state-machine";
-import { APPLYING, SNAPSHOTTING, WORK_ENTRY, WORK_STORED_ENTRY, WORK_STORED_SEARCH, type Work } from "../../work";
-import type { Requests } from "../requests";
-import type { Repairer } from "./sender";
-import type { Storage } from "./storage";
+import { commandLength, ENTRY_CONFIGURATION, ENTRY_HEADER_BYTES, entryLength, entryType } from "../../entry.ts";
+import type { Journal } from "../../journal/journal.ts";
+import { ROTTEN } from "../../journal/log-reader.ts";
+import { NO_CALL } from "../../raft/data/proposals.ts";
+import type { Raft } from "../../raft/raft.ts";
+import type { SlicedMachine } from "../../state-machine.ts";
+import { APPLYING, SNAPSHOTTING, WORK_ENTRY, WORK_STORED_ENTRY, WORK_STORED_SEARCH, type Work } from "../../work.ts";
+import type { Requests } from "../requests.ts";
+import type { Repairer } from "./sender.ts";
+import type { Storage } from "./storage.ts";
 
 /**
  * The most entries applied in one go, whatever the budget, so that the history still holds their events for watches.

@@ -13,12 +13,12 @@
  * If no member has an entry, a snapshot covers it: the leader's, or this node's own if it had applied the entry before.
  * If the node hears no leader, it takes the snapshot of any member (core/raft/rules/snapshot-source.ts).
  */
-import { copy, NO_ROOM } from "../../bytes";
-import { Configuration, NOBODY } from "../../configuration";
-import { ENTRY_CONFIGURATION, ENTRY_HEADER_BYTES, ENTRY_WITHHELD, entryLength, entryTerm } from "../../entry";
-import type { Journal } from "../../journal/journal";
-import { type EntryVisitor, ROTTEN } from "../../journal/log-reader";
-import { APPEND_OVERHEAD_BYTES, type Limits } from "../../limits";
+import { copy, NO_ROOM } from "../../bytes.ts";
+import { Configuration, NOBODY } from "../../configuration.ts";
+import { ENTRY_CONFIGURATION, ENTRY_HEADER_BYTES, ENTRY_WITHHELD, entryLength, entryTerm } from "../../entry.ts";
+import type { Journal } from "../../journal/journal.ts";
+import { type EntryVisitor, ROTTEN } from "../../journal/log-reader.ts";
+import { APPEND_OVERHEAD_BYTES, type Limits } from "../../limits.ts";
 import {
 	FETCH_BYTES,
 	FETCH_ENTRY_TERM,
@@ -29,19 +29,19 @@ import {
 	KIND,
 	type Message,
 	TERM,
-} from "../../raft/data/messages";
-import { CHUNK_BYTES_MIN, ENTRIES_BYTES_MAX } from "../../raft/data/paths";
-import { LEADER } from "../../raft/data/role";
-import type { Raft } from "../../raft/raft";
-import { replayConfiguration, rewindConfiguration } from "../../raft/recovery";
-import { isReceivingSnapshot } from "../../raft/rules/snapshot";
-import { hearsLeader } from "../../raft/rules/timers";
-import type { Codec } from "../../wire/codec";
-import { ConfigurationCodec } from "../../wire/configuration";
-import type { Outlet } from "../calls/responder";
-import { HEADER_BYTES_MAX, SnapshotHead } from "../snapshot/head";
-import type { Sender } from "./sender";
-import type { Snapshots } from "./snapshots";
+} from "../../raft/data/messages.ts";
+import { CHUNK_BYTES_MIN, ENTRIES_BYTES_MAX } from "../../raft/data/paths.ts";
+import { LEADER } from "../../raft/data/role.ts";
+import type { Raft } from "../../raft/raft.ts";
+import { replayConfiguration, rewindConfiguration } from "../../raft/recovery.ts";
+import { isReceivingSnapshot } from "../../raft/rules/snapshot.ts";
+import { hearsLeader } from "../../raft/rules/timers.ts";
+import type { Codec } from "../../wire/codec.ts";
+import { ConfigurationCodec } from "../../wire/configuration.ts";
+import type { Outlet } from "../calls/responder.ts";
+import { HEADER_BYTES_MAX, SnapshotHead } from "../snapshot/head.ts";
+import type { Sender } from "./sender.ts";
+import type { Snapshots } from "./snapshots.ts";
 
 export class Repair {
 	/** When `check` is due, in milliseconds since boot; Infinity while all entries are intact. */

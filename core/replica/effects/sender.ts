@@ -2,11 +2,11 @@
  * Encodes the Raft core's messages as datagrams and sends them. Each is a frame around a row of integers and a range of
  * bytes. Recent entries come from the log in RAM, and older ones from flash.
  */
-import { copy, NO_ROOM } from "../../bytes";
-import { ENTRY_HEADER_BYTES, entryLength } from "../../entry";
-import type { Journal } from "../../journal/journal";
-import { APPEND_OVERHEAD_BYTES, DATAGRAM_BYTES } from "../../limits";
-import type { Network } from "../../ports";
+import { copy, NO_ROOM } from "../../bytes.ts";
+import { ENTRY_HEADER_BYTES, entryLength } from "../../entry.ts";
+import type { Journal } from "../../journal/journal.ts";
+import { APPEND_OVERHEAD_BYTES, DATAGRAM_BYTES } from "../../limits.ts";
+import type { Network } from "../../ports.ts";
 import {
 	APPEND_LAST_INDEX,
 	APPEND_PREVIOUS_INDEX,
@@ -15,18 +15,18 @@ import {
 	SNAPSHOT_HASH,
 	SNAPSHOT_OFFSET,
 	SNAPSHOT_REQUEST,
-} from "../../raft/data/messages";
-import { NO_SEND } from "../../raft/data/outbox";
-import { WITNESS_PEER } from "../../raft/data/peer-slots";
-import type { Raft } from "../../raft/raft";
-import type { Codec } from "../../wire/codec";
-import type { Frame } from "../../wire/frame";
-import { WORK_STORED_ENTRY, WORK_STORED_SEARCH, type Work } from "../../work";
-import type { Outlet } from "../calls/responder";
-import { HEADER_BYTES_MAX } from "../snapshot/head";
-import type { Addresses } from "./addresses";
-import type { Storage } from "./storage";
-import { Withheld } from "./withheld";
+} from "../../raft/data/messages.ts";
+import { NO_SEND } from "../../raft/data/outbox.ts";
+import { WITNESS_PEER } from "../../raft/data/peer-slots.ts";
+import type { Raft } from "../../raft/raft.ts";
+import type { Codec } from "../../wire/codec.ts";
+import type { Frame } from "../../wire/frame.ts";
+import { WORK_STORED_ENTRY, WORK_STORED_SEARCH, type Work } from "../../work.ts";
+import type { Outlet } from "../calls/responder.ts";
+import { HEADER_BYTES_MAX } from "../snapshot/head.ts";
+import type { Addresses } from "./addresses.ts";
+import type { Storage } from "./storage.ts";
+import { Withheld } from "./withheld.ts";
 
 /** Offset in the buffer at which entries from flash are staged, until the length of the message's head is known. */
 const STAGING_OFFSET = APPEND_OVERHEAD_BYTES - 16;

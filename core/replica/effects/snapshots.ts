@@ -3,32 +3,32 @@
  * leader's log. Both are written to a slot of the journal, a slice at a time. The state is replaced only by a snapshot
  * that was read back from flash and verified.
  */
-import { assert } from "../../assert";
-import { copy, crc32c } from "../../bytes";
-import { Configuration, NOBODY } from "../../configuration";
-import { ENTRY_HEADER_BYTES } from "../../entry";
-import type { Journal } from "../../journal/journal";
-import { levelOf } from "../../level";
-import { MOVING_SLOTS_LEVEL } from "../../raft/data/levels";
-import type { Message } from "../../raft/data/messages";
-import { STORAGE_RESERVE_BYTES } from "../../raft/data/proposals";
-import type { Raft } from "../../raft/raft";
-import { holdsSnapshot } from "../../raft/rules/pace";
-import { isReceivingSnapshot } from "../../raft/rules/snapshot";
-import type { StateMachine } from "../../state-machine";
-import { ConfigurationCodec } from "../../wire/configuration";
-import { WORK_SNAPSHOT_BYTE, type Work } from "../../work";
-import { isStateWithheld } from "../snapshot/head";
-import { understood } from "../snapshot/intake";
-import { isFromLaterBuild } from "../snapshot/level-check";
-import { readConfiguration, StateLoader } from "../snapshot/load";
-import { SnapshotReader } from "../snapshot/reader";
-import { SnapshotWriter } from "../snapshot/writer";
-import type { Applier } from "./applier";
-import type { Sender } from "./sender";
-import { StateSize } from "./state-size";
-import type { Storage } from "./storage";
-import type { Writer } from "./writer";
+import { assert } from "../../assert.ts";
+import { copy, crc32c } from "../../bytes.ts";
+import { Configuration, NOBODY } from "../../configuration.ts";
+import { ENTRY_HEADER_BYTES } from "../../entry.ts";
+import type { Journal } from "../../journal/journal.ts";
+import { levelOf } from "../../level.ts";
+import { MOVING_SLOTS_LEVEL } from "../../raft/data/levels.ts";
+import type { Message } from "../../raft/data/messages.ts";
+import { STORAGE_RESERVE_BYTES } from "../../raft/data/proposals.ts";
+import type { Raft } from "../../raft/raft.ts";
+import { holdsSnapshot } from "../../raft/rules/pace.ts";
+import { isReceivingSnapshot } from "../../raft/rules/snapshot.ts";
+import type { StateMachine } from "../../state-machine.ts";
+import { ConfigurationCodec } from "../../wire/configuration.ts";
+import { WORK_SNAPSHOT_BYTE, type Work } from "../../work.ts";
+import { isStateWithheld } from "../snapshot/head.ts";
+import { understood } from "../snapshot/intake.ts";
+import { isFromLaterBuild } from "../snapshot/level-check.ts";
+import { readConfiguration, StateLoader } from "../snapshot/load.ts";
+import { SnapshotReader } from "../snapshot/reader.ts";
+import { SnapshotWriter } from "../snapshot/writer.ts";
+import type { Applier } from "./applier.ts";
+import type { Sender } from "./sender.ts";
+import { StateSize } from "./state-size.ts";
+import type { Storage } from "./storage.ts";
+import type { Writer } from "./writer.ts";
 
 /** The most slices of the node's own snapshot that one turn writes, if its work budget lasts. */
 const SLICES_PER_TURN = 3;

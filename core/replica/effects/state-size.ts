@@ -2,11 +2,11 @@
  * Warns when a state machine of one's own passes three quarters of the room in a snapshot, and again when it passes all
  * of it. It only warns, because `stateBytesMax` is an upper bound, and the state may still fit. The store always fits.
  */
-import { EVENT_STATE_SIZE } from "../../events";
-import type { Journal } from "../../journal/journal";
-import type { Raft } from "../../raft/raft";
-import type { StateMachine } from "../../state-machine";
-import { HEADER_BYTES_MAX } from "../snapshot/head";
+import { EVENT_STATE_SIZE } from "../../events.ts";
+import type { Journal } from "../../journal/journal.ts";
+import type { Raft } from "../../raft/raft.ts";
+import type { StateMachine } from "../../state-machine.ts";
+import { HEADER_BYTES_MAX } from "../snapshot/head.ts";
 
 /** The size is checked after so many entries, because a state machine may have to count its items. */
 const CHECK_ENTRIES = 16;

@@ -3,12 +3,12 @@
  * entry may be applied, what a snapshot slot holds, and what slow work there is. The store has its own interface for
  * the keys (core/store/engine.ts).
  */
-import type { Journal } from "../../journal/journal";
-import type { TreeWear } from "../../journal/wear";
-import { DATAGRAM_BYTES } from "../../limits";
-import { REPLAY_TURNS_MAX, type Work } from "../../work";
-import type { LeaseEnds } from "../calls/answers";
-import { type Intake, type IntakeParts, SlotIntake } from "../snapshot/intake";
+import type { Journal } from "../../journal/journal.ts";
+import type { TreeWear } from "../../journal/wear.ts";
+import { DATAGRAM_BYTES } from "../../limits.ts";
+import { REPLAY_TURNS_MAX, type Work } from "../../work.ts";
+import type { LeaseEnds } from "../calls/answers.ts";
+import { type Intake, type IntakeParts, SlotIntake } from "../snapshot/intake.ts";
 
 export interface Storage {
 	/** If true, each entry must be admitted by the state machine, and `Member.upkeep` also calls this `upkeep`. */

@@ -15,7 +15,7 @@
  *
  * The log on flash needs no such rule: a boot that finds it full packs it (core/journal/boot/packing.ts).
  */
-import type { Raft } from "../../raft/raft";
+import type { Raft } from "../../raft/raft.ts";
 
 /** Terms beyond half of the table that a node may use right after its boot. A snapshot is due at half. */
 const TERMS_FREE = 2;

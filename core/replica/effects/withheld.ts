@@ -1,5 +1,5 @@
 /** Takes commands and state out of the messages to a witness (docs/internals/protocol.md#witnesses). */
-import { copy } from "../../bytes";
+import { copy } from "../../bytes.ts";
 import {
 	ENTRY_COMMAND,
 	ENTRY_HEADER_BYTES,
@@ -7,9 +7,9 @@ import {
 	entryLength,
 	entryTerm,
 	writeEntryHeader,
-} from "../../entry";
-import type { Journal } from "../../journal/journal";
-import { HEADER_BYTES_MAX, Withholding } from "../snapshot/head";
+} from "../../entry.ts";
+import type { Journal } from "../../journal/journal.ts";
+import { HEADER_BYTES_MAX, Withholding } from "../snapshot/head.ts";
 
 export class Withheld {
 	/** Commands of which a witness got only the entry's header, since boot. */

@@ -2,10 +2,10 @@
  * Applies committed entries at a witness: it notes configurations and the applied index. The state machine stays empty, and
  * snapshots hold only the configuration.
  */
-import { assert } from "../../assert";
-import { ENTRY_CONFIGURATION, ENTRY_HEADER_BYTES, entryLength, entryType } from "../../entry";
-import { ROTTEN } from "../../journal/log-reader";
-import { Applier } from "./applier";
+import { assert } from "../../assert.ts";
+import { ENTRY_CONFIGURATION, ENTRY_HEADER_BYTES, entryLength, entryType } from "../../entry.ts";
+import { ROTTEN } from "../../journal/log-reader.ts";
+import { Applier } from "./applier.ts";
 
 export class WitnessApplier extends Applier {
 	protected override applyEntries(most: number): boolean {

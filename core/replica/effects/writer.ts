@@ -3,12 +3,12 @@
  * time: first the hard state, then the log (pitfalls 24 to 27).
  */
 
-import { NOBODY } from "../../configuration";
-import type { Journal } from "../../journal/journal";
-import type { Log } from "../../raft/data/log";
-import type { Raft } from "../../raft/raft";
-import { RING_WRITES } from "../../wire/records";
-import type { Recorder } from "../recorder";
+import { NOBODY } from "../../configuration.ts";
+import type { Journal } from "../../journal/journal.ts";
+import type { Log } from "../../raft/data/log.ts";
+import type { Raft } from "../../raft/raft.ts";
+import { RING_WRITES } from "../../wire/records.ts";
+import type { Recorder } from "../recorder.ts";
 
 export class Writer {
 	/** Tests set it: while it is true nothing becomes durable, as on slow flash. */

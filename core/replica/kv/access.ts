@@ -2,7 +2,7 @@
  * Decides whether a client with a key of its own may do what it asks for, before the node looks at the request. What is
  * not allowed here is forbidden, also a later version's operation.
  */
-import { compare, copy, readArray } from "../../bytes";
+import { compare, copy, readArray } from "../../bytes.ts";
 import {
 	CHANGES_KEY,
 	CLOSE,
@@ -18,12 +18,12 @@ import {
 	TRANSACTION,
 	VALUE_LENGTH,
 	VALUE_OFFSET,
-} from "../../command";
-import { COMPARISON_INTEGERS, HEADER_INTEGERS, OPERATION_INTEGERS, TRANSACTION_DELETE } from "../../program";
-import { NO_LEASE } from "../../store/leases";
-import type { Range } from "../../store/range";
-import type { Store } from "../../store/store";
-import { isUserKey, mayReachUsers, USERS_BEGIN } from "../../user-keys";
+} from "../../command.ts";
+import { COMPARISON_INTEGERS, HEADER_INTEGERS, OPERATION_INTEGERS, TRANSACTION_DELETE } from "../../program.ts";
+import { NO_LEASE } from "../../store/leases.ts";
+import type { Range } from "../../store/range.ts";
+import type { Store } from "../../store/store.ts";
+import { isUserKey, mayReachUsers, USERS_BEGIN } from "../../user-keys.ts";
 import {
 	type ClientMessage,
 	OPERATION_FOLLOWER_GET,
@@ -48,9 +48,17 @@ import {
 	READ_REQUEST_REVISION,
 	REQUEST_LIMIT,
 	REQUEST_OPERATION,
-} from "../../wire/client-messages";
-import type { Answers } from "../calls/answers";
-import { MAY_ADMINISTER, MAY_READ, MAY_READ_LOCALLY, MAY_WRITE, PREFIX_AT, PREFIX_LENGTH_AT, SALT_AT } from "./users";
+} from "../../wire/client-messages.ts";
+import type { Answers } from "../calls/answers.ts";
+import {
+	MAY_ADMINISTER,
+	MAY_READ,
+	MAY_READ_LOCALLY,
+	MAY_WRITE,
+	PREFIX_AT,
+	PREFIX_LENGTH_AT,
+	SALT_AT,
+} from "./users.ts";
 
 /** In place of the length of an end: the range has none. */
 const OPEN = -1;

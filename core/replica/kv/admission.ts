@@ -24,18 +24,18 @@ import {
 	TRANSACTION,
 	VALUE_LENGTH,
 	VALUE_OFFSET,
-} from "../../command";
-import { NOBODY } from "../../configuration";
-import { CLUSTER_OWNER, OPENING, OWNER_UNIT } from "../../opening";
-import { TRANSACTION_PUT } from "../../program";
-import { NO_CALL } from "../../raft/data/proposals";
-import { LEADER } from "../../raft/data/role";
-import type { Raft } from "../../raft/raft";
-import { BAD_REQUEST, BUSY, DONE, FORBIDDEN, LEVEL_NOT_SPOKEN, NOT_READY } from "../../reasons";
-import type { Visitors } from "../../secure/visitors";
-import type { Store } from "../../store/store";
-import { KEY, KIND, LEASE_ID } from "../../store/transaction";
-import { isUserKey } from "../../user-keys";
+} from "../../command.ts";
+import { NOBODY } from "../../configuration.ts";
+import { CLUSTER_OWNER, OPENING, OWNER_UNIT } from "../../opening.ts";
+import { TRANSACTION_PUT } from "../../program.ts";
+import { NO_CALL } from "../../raft/data/proposals.ts";
+import { LEADER } from "../../raft/data/role.ts";
+import type { Raft } from "../../raft/raft.ts";
+import { BAD_REQUEST, BUSY, DONE, FORBIDDEN, LEVEL_NOT_SPOKEN, NOT_READY } from "../../reasons.ts";
+import type { Visitors } from "../../secure/visitors.ts";
+import type { Store } from "../../store/store.ts";
+import { KEY, KIND, LEASE_ID } from "../../store/transaction.ts";
+import { isUserKey } from "../../user-keys.ts";
 import {
 	isAboutNode,
 	NONCE_HIGH,
@@ -54,12 +54,12 @@ import {
 	requestId,
 	UPDATE_LOOK,
 	UPDATE_WRITE,
-} from "../../wire/client-messages";
-import { TAG_BYTES } from "../../wire/frame";
-import type { Answers } from "../calls/answers";
-import { Guard, USERS } from "./access";
-import { deny } from "./denial";
-import { isSoundRecord } from "./users";
+} from "../../wire/client-messages.ts";
+import { TAG_BYTES } from "../../wire/frame.ts";
+import type { Answers } from "../calls/answers.ts";
+import { Guard, USERS } from "./access.ts";
+import { deny } from "./denial.ts";
+import { isSoundRecord } from "./users.ts";
 
 /** Rows in the table `attached`. A lease uses the row of its id modulo this number, so leases may share a row. */
 const LEASE_ROWS = 8;

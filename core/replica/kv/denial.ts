@@ -2,16 +2,16 @@
  * Refuses a write for a reason that may have arisen since its first copy, such as a change of rights. A refusal promises
  * that nothing was applied, so the write's session is asked first (docs/internals/design.md#sessions).
  */
-import { REGISTER, SEQUENCE, SESSION, WINDOW } from "../../command";
-import { NOBODY } from "../../configuration";
-import { NO_OWNER, OPENING, OWNER_UNIT, openingHigh, openingLow, setOwner } from "../../opening";
-import { LEADER } from "../../raft/data/role";
-import type { Raft } from "../../raft/raft";
-import { NOT_READY, SEQUENCE_STALE, SESSION_EXPIRED } from "../../reasons";
-import type { Session } from "../../store/session";
-import type { Store } from "../../store/store";
-import { NONCE_HIGH, OPERATION_WRITE, REQUEST_OPERATION, RESPONSE_MORE } from "../../wire/client-messages";
-import type { Answers } from "../calls/answers";
+import { REGISTER, SEQUENCE, SESSION, WINDOW } from "../../command.ts";
+import { NOBODY } from "../../configuration.ts";
+import { NO_OWNER, OPENING, OWNER_UNIT, openingHigh, openingLow, setOwner } from "../../opening.ts";
+import { LEADER } from "../../raft/data/role.ts";
+import type { Raft } from "../../raft/raft.ts";
+import { NOT_READY, SEQUENCE_STALE, SESSION_EXPIRED } from "../../reasons.ts";
+import type { Session } from "../../store/session.ts";
+import type { Store } from "../../store/store.ts";
+import { NONCE_HIGH, OPERATION_WRITE, REQUEST_OPERATION, RESPONSE_MORE } from "../../wire/client-messages.ts";
+import type { Answers } from "../calls/answers.ts";
 
 /** Refuses the current request, unless it is a write of which a copy may have been applied. */
 export function deny(raft: Raft, store: Store, answers: Answers, bytes: Uint8Array, reason: number): void {

@@ -3,7 +3,7 @@
  * next waiter would begin before the holder has noticed. The store itself must not refuse, because a log has to give
  * the same state on the members of every release.
  */
-import { compare } from "../../bytes";
+import { compare } from "../../bytes.ts";
 import {
 	DELETE_RANGE,
 	KEY_LENGTH,
@@ -13,13 +13,13 @@ import {
 	TRANSACTION,
 	VALUE_LENGTH,
 	VALUE_OFFSET,
-} from "../../command";
-import type { Raft } from "../../raft/raft";
-import { BUSY, DONE, KEY_HELD, TOO_MANY_OPERATIONS } from "../../reasons";
-import { isWaiterKey } from "../../store/headroom";
-import { NO_LEASE } from "../../store/leases";
-import type { Store } from "../../store/store";
-import { LEASE_ID } from "../../store/transaction";
+} from "../../command.ts";
+import type { Raft } from "../../raft/raft.ts";
+import { BUSY, DONE, KEY_HELD, TOO_MANY_OPERATIONS } from "../../reasons.ts";
+import { isWaiterKey } from "../../store/headroom.ts";
+import { NO_LEASE } from "../../store/leases.ts";
+import type { Store } from "../../store/store.ts";
+import { LEASE_ID } from "../../store/transaction.ts";
 
 const SLASH = 0x2f;
 

@@ -2,14 +2,14 @@
  * Serves keep-alives and questions about leases. All of them are confirmed like a linearizable read, because only the
  * leader of the latest term knows how long a lease still lives (lease-clock.ts).
  */
-import { writeIntegers } from "../../bytes";
-import { NOBODY } from "../../configuration";
-import type { Limits } from "../../limits";
-import { LEADER } from "../../raft/data/role";
-import type { Raft } from "../../raft/raft";
-import { BUSY, DONE, FORBIDDEN, LEASE_NOT_FOUND, NOT_LEADER } from "../../reasons";
-import { NO_LEASE } from "../../store/leases";
-import type { Store } from "../../store/store";
+import { writeIntegers } from "../../bytes.ts";
+import { NOBODY } from "../../configuration.ts";
+import type { Limits } from "../../limits.ts";
+import { LEADER } from "../../raft/data/role.ts";
+import type { Raft } from "../../raft/raft.ts";
+import { BUSY, DONE, FORBIDDEN, LEASE_NOT_FOUND, NOT_LEADER } from "../../reasons.ts";
+import { NO_LEASE } from "../../store/leases.ts";
+import type { Store } from "../../store/store.ts";
 import {
 	KEEP_ALIVE_EXACT,
 	KEEP_ALIVE_HOLDER,
@@ -19,14 +19,14 @@ import {
 	READ_RESPONSE_REMAINING_MS,
 	READ_RESPONSE_SECONDS,
 	RESPONSE_MORE,
-} from "../../wire/client-messages";
-import { PAIR_OVERHEAD_BYTES } from "../../wire/page";
-import type { Answers } from "../calls/answers";
-import type { Server } from "../calls/node-reads";
-import { PAGE_BYTES } from "../calls/responder";
-import type { NodePorts } from "../node-ports";
-import { LeaseClock, WAITS } from "./lease-clock";
-import type { Scan } from "./scan";
+} from "../../wire/client-messages.ts";
+import { PAIR_OVERHEAD_BYTES } from "../../wire/page.ts";
+import type { Answers } from "../calls/answers.ts";
+import type { Server } from "../calls/node-reads.ts";
+import { PAGE_BYTES } from "../calls/responder.ts";
+import type { NodePorts } from "../node-ports.ts";
+import { LeaseClock, WAITS } from "./lease-clock.ts";
+import type { Scan } from "./scan.ts";
 
 /** Integers of a lease in the page of LEASES: its id, seconds, and remaining milliseconds. */
 export const LEASE_COLUMNS = 3;

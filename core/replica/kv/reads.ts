@@ -1,12 +1,12 @@
 /** Reads of the store by clients: a key or a page of a range, now or at an earlier revision. */
-import type { Limits } from "../../limits";
-import type { Raft } from "../../raft/raft";
-import { COUNT_ONLY } from "../../range-flags";
-import { COMPACTED, DONE, KEY_NOT_FOUND } from "../../reasons";
-import { pairBytes } from "../../store/capacity";
-import { freeBytes, freeKeys } from "../../store/headroom";
-import type { Store } from "../../store/store";
-import { isUserKey, WITHOUT_USERS } from "../../user-keys";
+import type { Limits } from "../../limits.ts";
+import type { Raft } from "../../raft/raft.ts";
+import { COUNT_ONLY } from "../../range-flags.ts";
+import { COMPACTED, DONE, KEY_NOT_FOUND } from "../../reasons.ts";
+import { pairBytes } from "../../store/capacity.ts";
+import { freeBytes, freeKeys } from "../../store/headroom.ts";
+import type { Store } from "../../store/store.ts";
+import { isUserKey, WITHOUT_USERS } from "../../user-keys.ts";
 import {
 	isLeaderRead,
 	isLeaseOperation,
@@ -21,16 +21,16 @@ import {
 	RESPONSE_MOD_REVISION,
 	RESPONSE_MORE,
 	RESPONSE_VERSION,
-} from "../../wire/client-messages";
-import { STATUS_KEYS, STATUS_LIVE_BYTES, STATUS_SESSIONS } from "../../wire/status";
-import type { Answers } from "../calls/answers";
-import { Queries } from "../calls/queries";
-import { PAGE_BYTES } from "../calls/responder";
-import type { NodePorts } from "../node-ports";
-import type { LeaseClock } from "./lease-clock";
-import { LeaseReads } from "./lease-reads";
-import { Scan } from "./scan";
-import { Watches } from "./watches";
+} from "../../wire/client-messages.ts";
+import { STATUS_KEYS, STATUS_LIVE_BYTES, STATUS_SESSIONS } from "../../wire/status.ts";
+import type { Answers } from "../calls/answers.ts";
+import { Queries } from "../calls/queries.ts";
+import { PAGE_BYTES } from "../calls/responder.ts";
+import type { NodePorts } from "../node-ports.ts";
+import type { LeaseClock } from "./lease-clock.ts";
+import { LeaseReads } from "./lease-reads.ts";
+import { Scan } from "./scan.ts";
+import { Watches } from "./watches.ts";
 
 export class Reads extends Queries {
 	private readonly leaseReads: LeaseReads;

@@ -8,10 +8,10 @@
  * index. The client then sends its first write with that index and an "opening", a prefix that opens the session
  * (core/opening.ts).
  */
-import { writeArray } from "../../bytes";
-import { CLOSE, NONCE_HIGH, NONCE_LOW, REGISTER, SESSION, U32_MAX } from "../../command";
-import { ENTRY_COMMAND } from "../../entry";
-import { OPERATIONS_LEVEL } from "../../level";
+import { writeArray } from "../../bytes.ts";
+import { CLOSE, NONCE_HIGH, NONCE_LOW, REGISTER, SESSION, U32_MAX } from "../../command.ts";
+import { ENTRY_COMMAND } from "../../entry.ts";
+import { OPERATIONS_LEVEL } from "../../level.ts";
 import {
 	NO_OWNER,
 	OPENING,
@@ -21,12 +21,12 @@ import {
 	openingLow,
 	setOwner,
 	writeOpening,
-} from "../../opening";
-import { NO_CALL } from "../../raft/data/proposals";
-import type { Raft } from "../../raft/raft";
-import { BUSY, DONE, SESSION_EXPIRED, SESSION_LIMIT } from "../../reasons";
-import { IDLE_MS } from "../../store/session";
-import type { Store } from "../../store/store";
+} from "../../opening.ts";
+import { NO_CALL } from "../../raft/data/proposals.ts";
+import type { Raft } from "../../raft/raft.ts";
+import { BUSY, DONE, SESSION_EXPIRED, SESSION_LIMIT } from "../../reasons.ts";
+import { IDLE_MS } from "../../store/session.ts";
+import type { Store } from "../../store/store.ts";
 import {
 	OPERATION_REGISTER,
 	OPERATION_WRITE,
@@ -34,11 +34,11 @@ import {
 	REQUEST_OPERATION,
 	RESPONSE,
 	RESPONSE_OFFER,
-} from "../../wire/client-messages";
-import type { Members } from "../admin/members";
-import type { Answers } from "../calls/answers";
-import { ORIGIN_SILENT } from "../calls/calls";
-import { PAGE_BYTES } from "../calls/responder";
+} from "../../wire/client-messages.ts";
+import type { Members } from "../admin/members.ts";
+import type { Answers } from "../calls/answers.ts";
+import { ORIGIN_SILENT } from "../calls/calls.ts";
+import { PAGE_BYTES } from "../calls/responder.ts";
 
 /** The leader samples its applied index at this interval, and keeps enough samples to look back by IDLE_MS. */
 const SAMPLE_MS = 125;

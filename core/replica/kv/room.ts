@@ -16,15 +16,15 @@ import {
 	PUT_LEASED,
 	TRANSACTION,
 	VALUE_LENGTH,
-} from "../../command";
-import { TRANSACTION_PUT } from "../../program";
-import type { Raft } from "../../raft/raft";
-import { BUSY, DONE, NO_SPACE } from "../../reasons";
-import { pairBytes } from "../../store/capacity";
-import { freeBytes, freeKeys, isWaiterKey } from "../../store/headroom";
-import { NO_LEASE } from "../../store/leases";
-import type { Store } from "../../store/store";
-import { KEY, KIND, LEASE_ID, SECOND } from "../../store/transaction";
+} from "../../command.ts";
+import { TRANSACTION_PUT } from "../../program.ts";
+import type { Raft } from "../../raft/raft.ts";
+import { BUSY, DONE, NO_SPACE } from "../../reasons.ts";
+import { pairBytes } from "../../store/capacity.ts";
+import { freeBytes, freeKeys, isWaiterKey } from "../../store/headroom.ts";
+import { NO_LEASE } from "../../store/leases.ts";
+import type { Store } from "../../store/store.ts";
+import { KEY, KIND, LEASE_ID, SECOND } from "../../store/transaction.ts";
 
 /** The end of the key with which a board claims an item of a queue (core/client/keys.ts). */
 const CLAIM = "/taken";

@@ -1,7 +1,7 @@
 /** The progress of a range read that takes several turns. A node has at most one under way (calls/read-queue.ts). */
-import { type Limits, PROFILE_M } from "../../limits";
-import { Bookmark } from "../../store/range";
-import { PAGE_BYTES } from "../calls/responder";
+import { type Limits, PROFILE_M } from "../../limits.ts";
+import { Bookmark } from "../../store/range.ts";
+import { PAGE_BYTES } from "../calls/responder.ts";
 
 export class Scan {
 	/** null if the store is small: one turn then reads all its keys, and the node has no RAM to spare. */

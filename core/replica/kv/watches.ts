@@ -21,26 +21,31 @@
  * two waits.
  */
 
-import { assert } from "../../assert";
-import { stringHeaderBytes } from "../../byte-string";
-import { compare } from "../../bytes";
-import { Columns } from "../../columns";
-import type { Limits } from "../../limits";
-import type { Raft } from "../../raft/raft";
-import { BAD_REQUEST, COMPACTED, DONE, NO_STATE } from "../../reasons";
-import { Changes } from "../../store/changes";
-import type { HistoryReader } from "../../store/history";
-import { keyBytes } from "../../store/keys";
-import { NO_LEASE } from "../../store/leases";
-import type { Bookmark } from "../../store/range";
-import { Range } from "../../store/range";
-import type { Store } from "../../store/store";
-import { WITHOUT_USERS } from "../../user-keys";
-import { READ_RESPONSE, READ_RESPONSE_COUNT, RESPONSE_MOD_REVISION, RESPONSE_MORE } from "../../wire/client-messages";
-import { METRIC_SLOW_WATCHES } from "../../wire/records";
-import { WATCHING, WORK_DATAGRAM, WORK_LOOK } from "../../work";
-import type { Answers } from "../calls/answers";
-import { PAGE_BYTES } from "../calls/responder";
+import { assert } from "../../assert.ts";
+import { stringHeaderBytes } from "../../byte-string.ts";
+import { compare } from "../../bytes.ts";
+import { Columns } from "../../columns.ts";
+import type { Limits } from "../../limits.ts";
+import type { Raft } from "../../raft/raft.ts";
+import { BAD_REQUEST, COMPACTED, DONE, NO_STATE } from "../../reasons.ts";
+import { Changes } from "../../store/changes.ts";
+import type { HistoryReader } from "../../store/history.ts";
+import { keyBytes } from "../../store/keys.ts";
+import { NO_LEASE } from "../../store/leases.ts";
+import type { Bookmark } from "../../store/range.ts";
+import { Range } from "../../store/range.ts";
+import type { Store } from "../../store/store.ts";
+import { WITHOUT_USERS } from "../../user-keys.ts";
+import {
+	READ_RESPONSE,
+	READ_RESPONSE_COUNT,
+	RESPONSE_MOD_REVISION,
+	RESPONSE_MORE,
+} from "../../wire/client-messages.ts";
+import { METRIC_SLOW_WATCHES } from "../../wire/records.ts";
+import { WATCHING, WORK_DATAGRAM, WORK_LOOK } from "../../work.ts";
+import type { Answers } from "../calls/answers.ts";
+import { PAGE_BYTES } from "../calls/responder.ts";
 
 /** A watch waits no longer than this, whatever its client wants: the client may be gone. */
 const WAIT_MS_MAX = 60_000;

@@ -3,18 +3,18 @@
  * tree, beside the node's present state. The items before the keys go to the snapshot slot, followed by the run's
  * manifest.
  */
-import { copy, crc32c } from "../../bytes";
-import { keyHeadBytes, LEASE, RECORD_INTEGERS } from "../../lsm/cursor";
-import { LAST_LEVEL, NO_RUN, SNAPSHOTS } from "../../lsm/runs";
-import type { Tree } from "../../lsm/tree";
-import { beginLastItem, endLastItem } from "../../store/lsm/last-item";
-import { Totals } from "../../store/lsm/totals";
-import { storeItemBytes } from "../../store/snapshot";
-import type { KeySink } from "../../store/snapshot-reader";
-import type { Member } from "../member";
-import { HEADER_BYTES_MAX } from "../snapshot/head";
-import type { Intake } from "../snapshot/intake";
-import { SnapshotReader } from "../snapshot/reader";
+import { copy, crc32c } from "../../bytes.ts";
+import { keyHeadBytes, LEASE, RECORD_INTEGERS } from "../../lsm/cursor.ts";
+import { LAST_LEVEL, NO_RUN, SNAPSHOTS } from "../../lsm/runs.ts";
+import type { Tree } from "../../lsm/tree.ts";
+import { beginLastItem, endLastItem } from "../../store/lsm/last-item.ts";
+import { Totals } from "../../store/lsm/totals.ts";
+import { storeItemBytes } from "../../store/snapshot.ts";
+import type { KeySink } from "../../store/snapshot-reader.ts";
+import type { Member } from "../member.ts";
+import { HEADER_BYTES_MAX } from "../snapshot/head.ts";
+import type { Intake } from "../snapshot/intake.ts";
+import { SnapshotReader } from "../snapshot/reader.ts";
 
 export class TreeIntake implements Intake, KeySink {
 	size = 0;

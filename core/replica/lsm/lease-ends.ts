@@ -8,20 +8,20 @@
  * The leader keeps these commands in a queue, and proposes the next one when a boot would have time for it. Their callers
  * notice only the delay. Each member takes its own snapshots, so a follower defers such an entry by the same rule.
  */
-import { copy } from "../../bytes";
-import { CLOSE, ENDING_LEASE, ENDS_LEASE, EXPIRE, has, NUMBER } from "../../command";
-import { ENTRY_COMMAND, ENTRY_HEADER_BYTES, entryLength, entryTerm, entryType } from "../../entry";
-import { APPEND_COMMIT_INDEX, APPEND_PREVIOUS_INDEX, type Message } from "../../raft/data/messages";
-import { LEADER } from "../../raft/data/role";
-import { sendsSnapshot } from "../../raft/rules/pace";
-import { BUSY, DONE, NOT_LEADER } from "../../reasons";
-import { NO_LEASE } from "../../store/leases";
-import type { TreeEngine } from "../../store/lsm/engine";
-import { TREE_REPLAY_TURNS_MAX, WORK_LEASED_KEY } from "../../work";
-import type { LeaseEnds } from "../calls/answers";
-import { ORIGIN_LOCAL } from "../calls/calls";
-import { ENTRIES_MAX } from "../kv/lease-clock";
-import type { Member } from "../member";
+import { copy } from "../../bytes.ts";
+import { CLOSE, ENDING_LEASE, ENDS_LEASE, EXPIRE, has, NUMBER } from "../../command.ts";
+import { ENTRY_COMMAND, ENTRY_HEADER_BYTES, entryLength, entryTerm, entryType } from "../../entry.ts";
+import { APPEND_COMMIT_INDEX, APPEND_PREVIOUS_INDEX, type Message } from "../../raft/data/messages.ts";
+import { LEADER } from "../../raft/data/role.ts";
+import { sendsSnapshot } from "../../raft/rules/pace.ts";
+import { BUSY, DONE, NOT_LEADER } from "../../reasons.ts";
+import { NO_LEASE } from "../../store/leases.ts";
+import type { TreeEngine } from "../../store/lsm/engine.ts";
+import { TREE_REPLAY_TURNS_MAX, WORK_LEASED_KEY } from "../../work.ts";
+import type { LeaseEnds } from "../calls/answers.ts";
+import { ORIGIN_LOCAL } from "../calls/calls.ts";
+import { ENTRIES_MAX } from "../kv/lease-clock.ts";
+import type { Member } from "../member.ts";
 
 /** The longest command that ends a lease or a session, including a prefix that opens a session (core/opening.ts). */
 const COMMAND_BYTES_MAX = 40;

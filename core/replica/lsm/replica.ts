@@ -2,22 +2,22 @@
  * A node that keeps its keys on flash if its limits have `treeSectors`, as profile F has. With other limits it is a plain
  * `Replica`. A bundle that uses only that class has none of this code.
  */
-import type { Journal } from "../../journal/journal";
-import { Layout } from "../../journal/medium/layout";
-import { DATAGRAM_BYTES, type Limits } from "../../limits";
-import { openingRuns } from "../../lsm/manifest";
-import { SNAPSHOTS } from "../../lsm/runs";
-import { Tree } from "../../lsm/tree";
-import { between, type Slices } from "../../slices";
-import type { StateMachine } from "../../state-machine";
-import { TreeEngine, treeEngineOf } from "../../store/lsm/engine";
-import { findLastItem, holdRuns } from "../../store/lsm/last-item";
-import { Store } from "../../store/store";
-import type { Storage } from "../effects/storage";
-import type { Member } from "../member";
-import { Replica } from "../replica";
-import { TreeStorage } from "./storage";
-import { readSlotEnd } from "./stream";
+import type { Journal } from "../../journal/journal.ts";
+import { Layout } from "../../journal/medium/layout.ts";
+import { DATAGRAM_BYTES, type Limits } from "../../limits.ts";
+import { openingRuns } from "../../lsm/manifest.ts";
+import { SNAPSHOTS } from "../../lsm/runs.ts";
+import { Tree } from "../../lsm/tree.ts";
+import { between, type Slices } from "../../slices.ts";
+import type { StateMachine } from "../../state-machine.ts";
+import { TreeEngine, treeEngineOf } from "../../store/lsm/engine.ts";
+import { findLastItem, holdRuns } from "../../store/lsm/last-item.ts";
+import { Store } from "../../store/store.ts";
+import type { Storage } from "../effects/storage.ts";
+import type { Member } from "../member.ts";
+import { Replica } from "../replica.ts";
+import { TreeStorage } from "./storage.ts";
+import { readSlotEnd } from "./stream.ts";
 
 /**
  * Each boot starts allocating this many sectors further on, a prime, so that frequent restarts wear all sectors evenly.

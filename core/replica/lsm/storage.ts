@@ -6,22 +6,22 @@
  * kept until the slot's header is erased for another snapshot. So only the slots make the tree durable, and they
  * recover from a power cut just as they do with the keys in RAM.
  */
-import { assert } from "../../assert";
-import { slotsFor } from "../../configuration";
-import type { TreeWear } from "../../journal/wear";
-import { PRESENT, SNAPSHOTS } from "../../lsm/runs";
-import { DAMAGED, TABLE_DAMAGED } from "../../lsm/tables";
-import type { Tree } from "../../lsm/tree";
-import { isReceivingSnapshot } from "../../raft/rules/snapshot";
-import type { TreeEngine } from "../../store/lsm/engine";
-import type { LastItem } from "../../store/lsm/last-item";
-import type { Totals } from "../../store/lsm/totals";
-import { MERGING, TREE_REPLAY_TURNS_MAX, WORK_LEASED_KEY } from "../../work";
-import type { Storage } from "../effects/storage";
-import type { Member } from "../member";
-import { TreeIntake } from "./intake";
-import { TreeLeaseEnds } from "./lease-ends";
-import { SnapshotStream } from "./stream";
+import { assert } from "../../assert.ts";
+import { slotsFor } from "../../configuration.ts";
+import type { TreeWear } from "../../journal/wear.ts";
+import { PRESENT, SNAPSHOTS } from "../../lsm/runs.ts";
+import { DAMAGED, TABLE_DAMAGED } from "../../lsm/tables.ts";
+import type { Tree } from "../../lsm/tree.ts";
+import { isReceivingSnapshot } from "../../raft/rules/snapshot.ts";
+import type { TreeEngine } from "../../store/lsm/engine.ts";
+import type { LastItem } from "../../store/lsm/last-item.ts";
+import type { Totals } from "../../store/lsm/totals.ts";
+import { MERGING, TREE_REPLAY_TURNS_MAX, WORK_LEASED_KEY } from "../../work.ts";
+import type { Storage } from "../effects/storage.ts";
+import type { Member } from "../member.ts";
+import { TreeIntake } from "./intake.ts";
+import { TreeLeaseEnds } from "./lease-ends.ts";
+import { SnapshotStream } from "./stream.ts";
 
 /**
  * How many merge steps the tree gets for each full memtable. Its records are written some nine times in all, each time

@@ -7,12 +7,12 @@
  * The stream's size is known from the totals. Its hash takes a pass over all keys, so the node computes it only when a
  * peer needs the snapshot, and sends no chunk until then.
  */
-import { copy, crc32c } from "../../bytes";
-import type { Journal } from "../../journal/journal";
-import { SNAPSHOT_HEADER_BYTES } from "../../journal/medium/layout";
-import { SNAPSHOTS } from "../../lsm/runs";
-import type { Tree } from "../../lsm/tree";
-import { findLastItem, keysBytesOf } from "../../store/lsm/last-item";
+import { copy, crc32c } from "../../bytes.ts";
+import type { Journal } from "../../journal/journal.ts";
+import { SNAPSHOT_HEADER_BYTES } from "../../journal/medium/layout.ts";
+import { SNAPSHOTS } from "../../lsm/runs.ts";
+import type { Tree } from "../../lsm/tree.ts";
+import { findLastItem, keysBytesOf } from "../../store/lsm/last-item.ts";
 
 /** The fewest records that one call advances by, so that it gains more than its initial seek costs. */
 const RECORDS_MIN = 8;

@@ -14,11 +14,11 @@
  * The same happens if two boards have a copy of the same flash. The node does not vote before a member has answered, so
  * it cannot break a promise that a candidate or voter knows of. A restore that no member can contradict stays unnoticed.
  */
-import { bootName, isOldBoot } from "../../raft/data/claims";
-import { HELLO_BOOT, HELLO_KNOWN_BOOT, HELLO_KNOWN_INDEX, TERM } from "../../raft/data/messages";
-import { NO_PEER } from "../../raft/data/peer-slots";
-import { LEADER } from "../../raft/data/role";
-import type { Raft } from "../../raft/raft";
+import { bootName, isOldBoot } from "../../raft/data/claims.ts";
+import { HELLO_BOOT, HELLO_KNOWN_BOOT, HELLO_KNOWN_INDEX, TERM } from "../../raft/data/messages.ts";
+import { NO_PEER } from "../../raft/data/peer-slots.ts";
+import { LEADER } from "../../raft/data/role.ts";
+import type { Raft } from "../../raft/raft.ts";
 
 export class Boots {
 	/** Identifies this boot in a HELLO (core/raft/data/claims.ts). */

@@ -17,11 +17,11 @@
  * members in an answer. A node that hears no leader asks at all addresses that it knows.
  */
 
-import { copy, NO_ROOM } from "../../bytes";
-import { NOBODY } from "../../configuration";
-import type { Journal } from "../../journal/journal";
-import type { Entropy, Network } from "../../ports";
-import { COUNTER_ELECTIONS } from "../../raft/data/counters";
+import { copy, NO_ROOM } from "../../bytes.ts";
+import { NOBODY } from "../../configuration.ts";
+import type { Journal } from "../../journal/journal.ts";
+import type { Entropy, Network } from "../../ports.ts";
+import { COUNTER_ELECTIONS } from "../../raft/data/counters.ts";
 import {
 	HELLO,
 	HELLO_ADDRESS_BYTES,
@@ -40,19 +40,19 @@ import {
 	KIND,
 	type Message,
 	TERM,
-} from "../../raft/data/messages";
-import { NO_PEER } from "../../raft/data/peer-slots";
-import { LEADER } from "../../raft/data/role";
-import type { Raft } from "../../raft/raft";
-import { OTHER_LIMITS, OTHER_MEMBERS } from "../../reasons";
-import type { ClientMessage } from "../../wire/client-messages";
-import type { Codec } from "../../wire/codec";
-import { CLIENT_ID, type Frame, HELLO_FLAG, RECEIVER_AT, SENDER_AT, TAG_BYTES } from "../../wire/frame";
-import type { Outlet } from "../calls/responder";
-import { type Addresses, endpointOf } from "../effects/addresses";
-import { Boots } from "./boots";
-import { Questions } from "./questions";
-import type { StateComparison } from "./state-comparison";
+} from "../../raft/data/messages.ts";
+import { NO_PEER } from "../../raft/data/peer-slots.ts";
+import { LEADER } from "../../raft/data/role.ts";
+import type { Raft } from "../../raft/raft.ts";
+import { OTHER_LIMITS, OTHER_MEMBERS } from "../../reasons.ts";
+import type { ClientMessage } from "../../wire/client-messages.ts";
+import type { Codec } from "../../wire/codec.ts";
+import { CLIENT_ID, type Frame, HELLO_FLAG, RECEIVER_AT, SENDER_AT, TAG_BYTES } from "../../wire/frame.ts";
+import type { Outlet } from "../calls/responder.ts";
+import { type Addresses, endpointOf } from "../effects/addresses.ts";
+import { Boots } from "./boots.ts";
+import { Questions } from "./questions.ts";
+import type { StateComparison } from "./state-comparison.ts";
 
 /** A node that has heard no leader for so many of the longest election timeouts asks everywhere. */
 const SEARCH_TIMEOUTS = 2;

@@ -14,12 +14,12 @@
  *   then it still differs, one against one                     the node keeps serving: either state may be right
  *   most have this node's state, but one differs for long      the node rebuilds too: most may have the same wrong state
  */
-import { NOBODY } from "../../configuration";
-import { EVENT_REBUILT } from "../../events";
-import { LEADER } from "../../raft/data/role";
-import type { Raft } from "../../raft/raft";
-import type { Applier } from "../effects/applier";
-import type { Snapshots } from "../effects/snapshots";
+import { NOBODY } from "../../configuration.ts";
+import { EVENT_REBUILT } from "../../events.ts";
+import { LEADER } from "../../raft/data/role.ts";
+import type { Raft } from "../../raft/raft.ts";
+import type { Applier } from "../effects/applier.ts";
+import type { Snapshots } from "../effects/snapshots.ts";
 
 /** Time between two comparisons, in longest election timeouts. A board hashes a full state in some milliseconds. */
 const PERIOD_TIMEOUTS = 4;

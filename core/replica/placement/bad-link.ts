@@ -8,11 +8,11 @@
  * A leader cannot distinguish its own bad link from a network that is bad everywhere. So a node that has already handed
  * over once waits longer the next time, until it has seen a long run of prompt heartbeats.
  */
-import { NOBODY } from "../../configuration";
-import { NO_CALL } from "../../raft/data/proposals";
-import { isQuorum } from "../../raft/data/quorum";
-import type { Raft } from "../../raft/raft";
-import { mayLead } from "../../raft/rules/successors";
+import { NOBODY } from "../../configuration.ts";
+import { NO_CALL } from "../../raft/data/proposals.ts";
+import { isQuorum } from "../../raft/data/quorum.ts";
+import type { Raft } from "../../raft/raft.ts";
+import { mayLead } from "../../raft/rules/successors.ts";
 
 /** A late heartbeat adds this to the score, and a prompt heartbeat subtracts 1. */
 const LATE = 4;

@@ -13,12 +13,12 @@
  * - The others are no majority without it, so that nobody could take its job over anyway.
  * - `balsa transfer` has chosen it: it held the job already when a transfer made it leader, or it led already.
  */
-import { NOBODY } from "../../configuration";
-import { NO_CALL } from "../../raft/data/proposals";
-import { isQuorum } from "../../raft/data/quorum";
-import type { Raft } from "../../raft/raft";
-import { chooseTarget, preferred } from "../../raft/rules/successors";
-import { LeaseClock } from "../kv/lease-clock";
+import { NOBODY } from "../../configuration.ts";
+import { NO_CALL } from "../../raft/data/proposals.ts";
+import { isQuorum } from "../../raft/data/quorum.ts";
+import type { Raft } from "../../raft/raft.ts";
+import { chooseTarget, preferred } from "../../raft/rules/successors.ts";
+import { LeaseClock } from "../kv/lease-clock.ts";
 
 /** The parts of a member that the rule looks at. */
 export interface LeasedRaft {

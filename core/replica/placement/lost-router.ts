@@ -2,12 +2,12 @@
  * Keeps the leadership at a member that has the router. The spare path lets a board lead without one, but laptops and
  * client boards have only UDP, and could not write.
  */
-import { NOBODY } from "../../configuration";
-import { NO_CALL } from "../../raft/data/proposals";
-import { LEADER } from "../../raft/data/role";
-import type { Raft } from "../../raft/raft";
-import { chooseTarget, mayLead } from "../../raft/rules/successors";
-import type { NodePorts } from "../node-ports";
+import { NOBODY } from "../../configuration.ts";
+import { NO_CALL } from "../../raft/data/proposals.ts";
+import { LEADER } from "../../raft/data/role.ts";
+import type { Raft } from "../../raft/raft.ts";
+import { chooseTarget, mayLead } from "../../raft/rules/successors.ts";
+import type { NodePorts } from "../node-ports.ts";
 
 type Radio = Required<NonNullable<NodePorts["spare"]>>;
 

@@ -11,16 +11,16 @@
  * want the leader to move. The rules use only what an operator or the network may do as well: a transfer, a step down,
  * or a duplicate. So no guarantee depends on them, or on a hint being true.
  */
-import { NOBODY } from "../../configuration";
-import { REPLICATE } from "../../raft/data/progress";
-import { isQuorum } from "../../raft/data/quorum";
-import { FOLLOWER, LEADER } from "../../raft/data/role";
-import type { Raft } from "../../raft/raft";
-import type { NodePorts } from "../node-ports";
-import { BadLink } from "./bad-link";
-import { FreeLeader, type LeasedRaft } from "./free-leader";
-import { LostRouter } from "./lost-router";
-import { repeatVoteRequests } from "./repeated-votes";
+import { NOBODY } from "../../configuration.ts";
+import { REPLICATE } from "../../raft/data/progress.ts";
+import { isQuorum } from "../../raft/data/quorum.ts";
+import { FOLLOWER, LEADER } from "../../raft/data/role.ts";
+import type { Raft } from "../../raft/raft.ts";
+import type { NodePorts } from "../node-ports.ts";
+import { BadLink } from "./bad-link.ts";
+import { FreeLeader, type LeasedRaft } from "./free-leader.ts";
+import { LostRouter } from "./lost-router.ts";
+import { repeatVoteRequests } from "./repeated-votes.ts";
 
 export class Placement {
 	/** When the leader's next heartbeat is due. */

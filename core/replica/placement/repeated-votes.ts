@@ -1,6 +1,6 @@
 /** Keeps elections short on a lossy network. A job at a follower outlasts one election, but not always a second one. */
-import { CANDIDATE } from "../../raft/data/role";
-import type { Raft } from "../../raft/raft";
+import { CANDIDATE } from "../../raft/data/role.ts";
+import type { Raft } from "../../raft/raft.ts";
 
 /**
  * Asks again for the votes or pre-votes that the node lacks, because a lost datagram would otherwise cost a whole election

@@ -13,8 +13,8 @@
  * identified by its index, its term and its hash, which is the CRC-32C of the stream. The stream is written and read in
  * slices of whole items. Where it is cut into slices does not change its bytes.
  */
-import { copy, readArray, writeArray } from "../../bytes";
-import { STATE_INTEGERS } from "../../state-machine";
+import { copy, readArray, writeArray } from "../../bytes.ts";
+import { STATE_INTEGERS } from "../../state-machine.ts";
 
 export const SNAPSHOT_VERSION = 3;
 /** The version of a stream that holds no state, for a witness. A node that keeps the state refuses it. */

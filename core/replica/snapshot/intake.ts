@@ -3,14 +3,14 @@
  * a finished snapshot must load, now and at every boot. The check runs as the chunks arrive, so little is left for the
  * last.
  */
-import { crc32c } from "../../bytes";
-import { Configuration } from "../../configuration";
-import type { Journal } from "../../journal/journal";
-import { speaks } from "../../raft/data/levels";
-import type { Raft } from "../../raft/raft";
-import type { StateMachine } from "../../state-machine";
-import { ConfigurationCodec } from "../../wire/configuration";
-import { SnapshotReader } from "./reader";
+import { crc32c } from "../../bytes.ts";
+import { Configuration } from "../../configuration.ts";
+import type { Journal } from "../../journal/journal.ts";
+import { speaks } from "../../raft/data/levels.ts";
+import type { Raft } from "../../raft/raft.ts";
+import type { StateMachine } from "../../state-machine.ts";
+import { ConfigurationCodec } from "../../wire/configuration.ts";
+import { SnapshotReader } from "./reader.ts";
 
 export interface Intake {
 	/** Bytes that were written to the slot. */

@@ -2,15 +2,15 @@
  * Checks whether this build understands a journal before the node runs, and an incoming snapshot before it replaces
  * anything. If not, the node stops with a named reason and leaves its flash unchanged (core/raft/data/levels.ts).
  */
-import { Configuration } from "../../configuration";
-import { ENTRY_CONFIGURATION, ENTRY_HEADER_BYTES, entryLength } from "../../entry";
-import type { Journal } from "../../journal/journal";
-import { ROTTEN } from "../../journal/log-reader";
-import { LEVEL_NOT_SPOKEN, MEMBER_LIMIT, OTHER_LIMITS, READY, SNAPSHOT_DAMAGED } from "../../journal/status";
-import { type Limits, limitsFingerprint } from "../../limits";
-import { type Build, LEVELS_AHEAD, speaks } from "../../raft/data/levels";
-import { ConfigurationCodec } from "../../wire/configuration";
-import { HEADER_BYTES_MAX, SNAPSHOT_VERSION, SnapshotHead } from "./head";
+import { Configuration } from "../../configuration.ts";
+import { ENTRY_CONFIGURATION, ENTRY_HEADER_BYTES, entryLength } from "../../entry.ts";
+import type { Journal } from "../../journal/journal.ts";
+import { ROTTEN } from "../../journal/log-reader.ts";
+import { LEVEL_NOT_SPOKEN, MEMBER_LIMIT, OTHER_LIMITS, READY, SNAPSHOT_DAMAGED } from "../../journal/status.ts";
+import { type Limits, limitsFingerprint } from "../../limits.ts";
+import { type Build, LEVELS_AHEAD, speaks } from "../../raft/data/levels.ts";
+import { ConfigurationCodec } from "../../wire/configuration.ts";
+import { HEADER_BYTES_MAX, SNAPSHOT_VERSION, SnapshotHead } from "./head.ts";
 
 /**
  * Room for the members of any build's configuration, so that too many members are not mistaken for a newer cluster

@@ -1,13 +1,13 @@
 /** Fills a state machine from the newest snapshot of a journal: at a boot, or while the node runs. */
-import { assert } from "../../assert";
-import type { Configuration } from "../../configuration";
-import type { Journal } from "../../journal/journal";
-import type { Limits } from "../../limits";
-import { atOnce, between, type Slices } from "../../slices";
-import type { StateMachine } from "../../state-machine";
-import { ConfigurationCodec } from "../../wire/configuration";
-import { WORK_SNAPSHOT_BYTE, type Work } from "../../work";
-import { SnapshotReader } from "./reader";
+import { assert } from "../../assert.ts";
+import type { Configuration } from "../../configuration.ts";
+import type { Journal } from "../../journal/journal.ts";
+import type { Limits } from "../../limits.ts";
+import { atOnce, between, type Slices } from "../../slices.ts";
+import type { StateMachine } from "../../state-machine.ts";
+import { ConfigurationCodec } from "../../wire/configuration.ts";
+import { WORK_SNAPSHOT_BYTE, type Work } from "../../work.ts";
+import { SnapshotReader } from "./reader.ts";
 
 const NOT_UNDERSTOOD = "the snapshot's content is not understood";
 /** The state in RAM is lost by then. The next boot uses the older snapshot, or gets the state from another member. */

@@ -1,7 +1,7 @@
 /** Reads a snapshot (head.ts) into a state machine. */
-import { copy, crc32c, readArray } from "../../bytes";
-import { type Limits, limitsFingerprint } from "../../limits";
-import { type SlicedMachine, STATE_INTEGERS } from "../../state-machine";
+import { copy, crc32c, readArray } from "../../bytes.ts";
+import { type Limits, limitsFingerprint } from "../../limits.ts";
+import { type SlicedMachine, STATE_INTEGERS } from "../../state-machine.ts";
 import {
 	CONFIGURATION_BYTES_MAX,
 	HEADER_BITS,
@@ -13,7 +13,7 @@ import {
 	HEADER_TERM,
 	SNAPSHOT_VERSION,
 	SNAPSHOT_WITHHELD,
-} from "./head";
+} from "./head.ts";
 
 /** Returned by `SnapshotReader.take` if the stream is not a snapshot, or not one for this node. */
 const SNAPSHOT_INVALID = -1;

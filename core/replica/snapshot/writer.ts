@@ -1,8 +1,8 @@
 /** Writes a snapshot (head.ts): the head, and then the items of the state machine. */
-import { assert } from "../../assert";
-import { copy, crc32c, writeArray } from "../../bytes";
-import { type Limits, limitsFingerprint } from "../../limits";
-import { STATE_INTEGERS, type StateMachine } from "../../state-machine";
+import { assert } from "../../assert.ts";
+import { copy, crc32c, writeArray } from "../../bytes.ts";
+import { type Limits, limitsFingerprint } from "../../limits.ts";
+import { STATE_INTEGERS, type StateMachine } from "../../state-machine.ts";
 import {
 	CONFIGURATION_BYTES_MAX,
 	HEADER_BYTES_MAX,
@@ -14,7 +14,7 @@ import {
 	HEADER_TERM,
 	SNAPSHOT_VERSION,
 	SNAPSHOT_WITHHELD,
-} from "./head";
+} from "./head.ts";
 
 /**
  * Writes the snapshot of a state machine, slice by slice. No entry may be applied between `begin` and the first slice.

@@ -1,11 +1,11 @@
 /** What a leader knows of each member, in the rows of core/wire/status.ts. Other nodes only know ids and roles. */
 
-import { NO_ROOM, writeIntegers } from "../../bytes";
-import { LEADER } from "../../raft/data/role";
-import type { Raft } from "../../raft/raft";
-import { OTHER_KEY, STATE_DIFFERS } from "../../reasons";
-import type { SealedNetwork } from "../../secure/network";
-import { ClientMessage } from "../../wire/client-messages";
+import { NO_ROOM, writeIntegers } from "../../bytes.ts";
+import { LEADER } from "../../raft/data/role.ts";
+import type { Raft } from "../../raft/raft.ts";
+import { OTHER_KEY, STATE_DIFFERS } from "../../reasons.ts";
+import type { SealedNetwork } from "../../secure/network.ts";
+import { ClientMessage } from "../../wire/client-messages.ts";
 import {
 	PEER_BYTES,
 	PEER_COLUMNS,
@@ -21,7 +21,7 @@ import {
 	PEER_STATE_UNKNOWN,
 	PEER_UNANSWERED,
 	STATUS_AGE_UNKNOWN,
-} from "../../wire/status";
+} from "../../wire/status.ts";
 
 export class PeerRow {
 	/** The row that `fill` wrote last, in PEER_COLUMNS. */

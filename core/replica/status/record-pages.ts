@@ -1,8 +1,8 @@
 /** Writes the answers to METRICS and RECORDS (core/wire/records.ts) into the responder's page. */
-import { copy, NO_ROOM, writeIntegers } from "../../bytes";
-import { REGIONS } from "../../journal/medium/medium";
-import { eraseCycles } from "../../journal/wear";
-import { GAUGE_COLLECTION_MICROSECONDS, GAUGE_HEAP_FREE_MIN, GAUGE_RESET_REASON } from "../../ports";
+import { copy, NO_ROOM, writeIntegers } from "../../bytes.ts";
+import { REGIONS } from "../../journal/medium/medium.ts";
+import { eraseCycles } from "../../journal/wear.ts";
+import { GAUGE_COLLECTION_MICROSECONDS, GAUGE_HEAP_FREE_MIN, GAUGE_RESET_REASON } from "../../ports.ts";
 import {
 	EVENT_ROWS,
 	METRIC_COLLECTION_TIME,
@@ -29,10 +29,10 @@ import {
 	RINGS,
 	ROW_COLUMNS,
 	WRITE_ROWS,
-} from "../../wire/records";
-import { PAGE_BYTES, type Responder } from "../calls/responder";
-import { LABELS, type Recorder, SAMPLES } from "../recorder";
-import type { StatusRow } from "./status-row";
+} from "../../wire/records.ts";
+import { PAGE_BYTES, type Responder } from "../calls/responder.ts";
+import { LABELS, type Recorder, SAMPLES } from "../recorder.ts";
+import type { StatusRow } from "./status-row.ts";
 
 /**
  * Appends the first `count` numbers of the request's row to the page. That row is scratch space once the request is

@@ -3,8 +3,8 @@
  * that is not running as a member answers only these. They do not wake a quiesced cluster.
  */
 
-import { NO_ROOM, writeIntegers } from "../../bytes";
-import type { Network } from "../../ports";
+import { NO_ROOM, writeIntegers } from "../../bytes.ts";
+import type { Network } from "../../ports.ts";
 import {
 	isAboutNode,
 	OPERATION_METRICS,
@@ -15,12 +15,12 @@ import {
 	REQUEST_LIMIT,
 	REQUEST_OPERATION,
 	STATUS_RESPONSE,
-} from "../../wire/client-messages";
-import { PAGE_BYTES, type Responder } from "../calls/responder";
-import type { Recorder } from "../recorder";
-import { PeerRow } from "./peer-row";
-import { writeMetrics, writeRecords } from "./record-pages";
-import type { StatusRow } from "./status-row";
+} from "../../wire/client-messages.ts";
+import { PAGE_BYTES, type Responder } from "../calls/responder.ts";
+import type { Recorder } from "../recorder.ts";
+import { PeerRow } from "./peer-row.ts";
+import { writeMetrics, writeRecords } from "./record-pages.ts";
+import type { StatusRow } from "./status-row.ts";
 
 export class StatusAnswers {
 	private readonly status: StatusRow;

@@ -1,23 +1,23 @@
 /** Gathers the node's status into the row that core/wire/status.ts defines. */
 
-import { NOBODY, ROLE_NONE } from "../../configuration";
-import type { Journal } from "../../journal/journal";
-import { REGIONS } from "../../journal/medium/medium";
-import { STARTING } from "../../journal/status";
-import { flashDays, type TreeWear } from "../../journal/wear";
+import { NOBODY, ROLE_NONE } from "../../configuration.ts";
+import type { Journal } from "../../journal/journal.ts";
+import { REGIONS } from "../../journal/medium/medium.ts";
+import { STARTING } from "../../journal/status.ts";
+import { flashDays, type TreeWear } from "../../journal/wear.ts";
 import {
 	GAUGE_CHUNK_BYTES_ALLOCATED,
 	GAUGE_COLLECTIONS,
 	GAUGE_HEAP_BYTES,
 	GAUGE_HEAP_USED_BYTES,
 	GAUGE_SLOTS_ALLOCATED,
-} from "../../ports";
-import { COUNTER_ELECTIONS, COUNTER_FAR, COUNTER_NONSENSE, COUNTER_TERMS_LED } from "../../raft/data/counters";
-import type { Raft } from "../../raft/raft";
-import { isSingleCopy } from "../../raft/rules/witness";
-import type { SealedNetwork } from "../../secure/network";
-import type { StateMachine } from "../../state-machine";
-import type { Frame } from "../../wire/frame";
+} from "../../ports.ts";
+import { COUNTER_ELECTIONS, COUNTER_FAR, COUNTER_NONSENSE, COUNTER_TERMS_LED } from "../../raft/data/counters.ts";
+import type { Raft } from "../../raft/raft.ts";
+import { isSingleCopy } from "../../raft/rules/witness.ts";
+import type { SealedNetwork } from "../../secure/network.ts";
+import type { StateMachine } from "../../state-machine.ts";
+import type { Frame } from "../../wire/frame.ts";
 import {
 	AMNESIA_ROLE,
 	DROP_COLUMN_COUNT,
@@ -76,18 +76,18 @@ import {
 	STATUS_WITNESS,
 	UNFORMATTED_ROLE,
 	WORN_OUT,
-} from "../../wire/status";
-import type { Work } from "../../work";
-import type { Amnesia } from "../boot/amnesia";
-import { leaderAgeMs } from "../calls/node-reads";
-import type { Responder } from "../calls/responder";
-import type { Addresses } from "../effects/addresses";
-import type { Applier } from "../effects/applier";
-import type { Sender } from "../effects/sender";
-import type { Snapshots } from "../effects/snapshots";
-import type { NodePorts } from "../node-ports";
-import type { Hello } from "../peers/hello";
-import type { Requests } from "../requests";
+} from "../../wire/status.ts";
+import type { Work } from "../../work.ts";
+import type { Amnesia } from "../boot/amnesia.ts";
+import { leaderAgeMs } from "../calls/node-reads.ts";
+import type { Responder } from "../calls/responder.ts";
+import type { Addresses } from "../effects/addresses.ts";
+import type { Applier } from "../effects/applier.ts";
+import type { Sender } from "../effects/sender.ts";
+import type { Snapshots } from "../effects/snapshots.ts";
+import type { NodePorts } from "../node-ports.ts";
+import type { Hello } from "../peers/hello.ts";
+import type { Requests } from "../requests.ts";
 
 /** The parts of a running member that the status reports on. */
 export interface StatusSource {

@@ -4,9 +4,9 @@
  * mentions have a key slot. So a read at an earlier revision merges the tree with the history.
  */
 
-import { assert } from "../../assert";
-import { compare } from "../../bytes";
-import { DATAGRAM_BYTES, type Limits } from "../../limits";
+import { assert } from "../../assert.ts";
+import { compare } from "../../bytes.ts";
+import { DATAGRAM_BYTES, type Limits } from "../../limits.ts";
 import {
 	CREATE_REVISION,
 	keyHeadBytes,
@@ -15,19 +15,19 @@ import {
 	RECORD_HEAD_BYTES_MAX,
 	RECORD_INTEGERS,
 	VERSION,
-} from "../../lsm/cursor";
-import { type Tree, treeSectorsMin } from "../../lsm/tree";
-import type { Reply } from "../../reply";
-import type { StateMachine } from "../../state-machine";
-import { capacityBytes, pairBytes } from "../capacity";
-import type { Engine } from "../engine";
-import { vacate } from "../headroom";
-import { EVENT_CREATE, Found, History } from "../history";
-import { Keys, keyBytes, NONE, VERSION_MAX } from "../keys";
-import type { Bookmark, Range } from "../range";
-import { Store } from "../store";
-import { LastItem } from "./last-item";
-import { Records } from "./records";
+} from "../../lsm/cursor.ts";
+import { type Tree, treeSectorsMin } from "../../lsm/tree.ts";
+import type { Reply } from "../../reply.ts";
+import type { StateMachine } from "../../state-machine.ts";
+import { capacityBytes, pairBytes } from "../capacity.ts";
+import type { Engine } from "../engine.ts";
+import { vacate } from "../headroom.ts";
+import { EVENT_CREATE, Found, History } from "../history.ts";
+import { Keys, keyBytes, NONE, VERSION_MAX } from "../keys.ts";
+import type { Bookmark, Range } from "../range.ts";
+import { Store } from "../store.ts";
+import { LastItem } from "./last-item.ts";
+import { Records } from "./records.ts";
 
 /**
  * The most bytes of a tombstone besides its key: the array header, four zeros, the key's header, and an empty value.

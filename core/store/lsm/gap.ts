@@ -6,7 +6,7 @@
  * The gap is not part of the replicated state. The node still saves it in its own snapshot, so that a boot can skip the
  * tombstones too.
  */
-import { compare, copy } from "../../bytes";
+import { compare, copy } from "../../bytes.ts";
 
 export class Gap {
 	/** Holds the gap's first key at offset 0 and its end key at offset `end`. The end key is not part of the gap. */

@@ -10,14 +10,14 @@
  * No CBOR item begins with 0xff. The item can also be found from the end of the stream, because `length` counts all its
  * bytes. Peers never receive it: they get the keys, which the node reads from its tables (core/replica/lsm/stream.ts).
  */
-import { appendCrc32c, CRC32C_RESIDUE, crc32c, fill } from "../../bytes";
-import type { Limits } from "../../limits";
-import { manifestBytesMax, readManifest, readNumber, writeManifest, writeNumber } from "../../lsm/manifest";
-import { PRESENT, type Runs } from "../../lsm/runs";
-import type { Manifest } from "../engine";
-import { type Leases, NO_LEASE } from "../leases";
-import type { Records } from "./records";
-import { LEASE_BYTES, type Totals, totalsBytes } from "./totals";
+import { appendCrc32c, CRC32C_RESIDUE, crc32c, fill } from "../../bytes.ts";
+import type { Limits } from "../../limits.ts";
+import { manifestBytesMax, readManifest, readNumber, writeManifest, writeNumber } from "../../lsm/manifest.ts";
+import { PRESENT, type Runs } from "../../lsm/runs.ts";
+import type { Manifest } from "../engine.ts";
+import { type Leases, NO_LEASE } from "../leases.ts";
+import type { Records } from "./records.ts";
+import { LEASE_BYTES, type Totals, totalsBytes } from "./totals.ts";
 
 const MARK = 0xff;
 /** Bytes of the fields `rows`, `length` and `crc`. */

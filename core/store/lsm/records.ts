@@ -4,20 +4,20 @@
  *
  *   bytes   | of `fetch` | of `next` | of a tombstone | pairs of the history (history.ts) |
  */
-import { compare, copy, readIntegers } from "../../bytes";
-import type { Limits } from "../../limits";
-import { type Cursor, keyHeadBytes, LEASE, RECORD_INTEGERS } from "../../lsm/cursor";
-import { TOMBSTONES_AT_ONCE } from "../../lsm/merge";
-import { PRESENT } from "../../lsm/runs";
-import type { Tree } from "../../lsm/tree";
-import { isUserKey } from "../../user-keys";
-import { WORK_RECORD, WORK_TREE_PUT } from "../../work";
-import { pairBytes } from "../capacity";
-import { type Keys, NO_VALUE } from "../keys";
-import { NO_LEASE } from "../leases";
-import type { Bookmark, Range } from "../range";
-import { Gap } from "./gap";
-import { Totals } from "./totals";
+import { compare, copy, readIntegers } from "../../bytes.ts";
+import type { Limits } from "../../limits.ts";
+import { type Cursor, keyHeadBytes, LEASE, RECORD_INTEGERS } from "../../lsm/cursor.ts";
+import { TOMBSTONES_AT_ONCE } from "../../lsm/merge.ts";
+import { PRESENT } from "../../lsm/runs.ts";
+import type { Tree } from "../../lsm/tree.ts";
+import { isUserKey } from "../../user-keys.ts";
+import { WORK_RECORD, WORK_TREE_PUT } from "../../work.ts";
+import { pairBytes } from "../capacity.ts";
+import { type Keys, NO_VALUE } from "../keys.ts";
+import { NO_LEASE } from "../leases.ts";
+import type { Bookmark, Range } from "../range.ts";
+import { Gap } from "./gap.ts";
+import { Totals } from "./totals.ts";
 
 /** A search must skip at least this many tombstones before their range replaces the known gap (gap.ts). */
 const GAP_TOMBSTONES_MIN = 32;

@@ -2,11 +2,11 @@
  * Totals over all live keys, which a node needs without reading the keys from flash. Every change updates them, and
  * they are saved with the manifest.
  */
-import { compare, copy, hash } from "../../bytes";
-import type { Limits } from "../../limits";
-import { CREATE_REVISION, keyHeadBytes, LEASE, MOD_REVISION, VERSION } from "../../lsm/cursor";
-import { readNumber, writeNumber } from "../../lsm/manifest";
-import { NO_LEASE } from "../leases";
+import { compare, copy, hash } from "../../bytes.ts";
+import type { Limits } from "../../limits.ts";
+import { CREATE_REVISION, keyHeadBytes, LEASE, MOD_REVISION, VERSION } from "../../lsm/cursor.ts";
+import { readNumber, writeNumber } from "../../lsm/manifest.ts";
+import { NO_LEASE } from "../leases.ts";
 
 /** The most bytes of a hint: a prefix of the lowest key of a lease. */
 const HINT_BYTES = 16;

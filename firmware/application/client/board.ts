@@ -1,10 +1,10 @@
 /** The whole firmware of an ESP32 that is only a client. It has no journal, so it can ask the leader as soon as it has an address. */
 import config from "mc/config";
 import Timer from "timer";
-import type { OutputDriver, TimeSocket } from "../../../application/access/host";
-import { RESET_PIN, RESET_POWER_ON, RESET_SOFTWARE, RESET_USB } from "../../../core/text/resets";
-import { DeviceClock } from "../../../platform/moddable/clock";
-import { DeviceEntropy } from "../../../platform/moddable/entropy";
+import type { OutputDriver, TimeSocket } from "../../../application/access/host.ts";
+import { RESET_PIN, RESET_POWER_ON, RESET_SOFTWARE, RESET_USB } from "../../../core/text/resets.ts";
+import { DeviceClock } from "../../../platform/moddable/clock.ts";
+import { DeviceEntropy } from "../../../platform/moddable/entropy.ts";
 import {
 	callbackCount,
 	consoleFlush,
@@ -13,22 +13,22 @@ import {
 	multicastJoin,
 	multicastReceive,
 } from "../../../platform/moddable/natives";
-import { DeviceNetwork } from "../../../platform/moddable/network";
+import { DeviceNetwork } from "../../../platform/moddable/network.ts";
 import { deepSleep } from "../../../platform/moddable/sleep/natives";
-import { NATIVE_CIPHER } from "../../../platform/native/cipher";
-import { CALM_MS } from "../../board/crashes";
-import { askForMembers, FLAG_RESPONSE, readMembers } from "../../board/discovery";
-import { DnsReader, HEADER_BYTES } from "../../board/dns";
-import { formatCluster, formatMac } from "../../board/identity";
-import { Settings } from "../../board/settings";
-import { messageOf } from "../../board/text";
-import { CHIP, marked, supervisorOfBoot, timeSocketOf } from "../chip";
-import { OUTPUTS } from "../outputs";
-import { type Adoptee, ClientConsole } from "./console";
-import { CONTACTS, contactsText, ENROLMENT, type Enrolment, parseContacts, parseEnrolment } from "./enrolment";
-import { ClientHost } from "./host";
-import { WakingStation } from "./station";
-import { ClientSupervisor } from "./supervisor";
+import { NATIVE_CIPHER } from "../../../platform/native/cipher.ts";
+import { CALM_MS } from "../../board/crashes.ts";
+import { askForMembers, FLAG_RESPONSE, readMembers } from "../../board/discovery.ts";
+import { DnsReader, HEADER_BYTES } from "../../board/dns.ts";
+import { formatCluster, formatMac } from "../../board/identity.ts";
+import { Settings } from "../../board/settings.ts";
+import { messageOf } from "../../board/text.ts";
+import { CHIP, marked, supervisorOfBoot, timeSocketOf } from "../chip.ts";
+import { OUTPUTS } from "../outputs.ts";
+import { type Adoptee, ClientConsole } from "./console.ts";
+import { CONTACTS, contactsText, ENROLMENT, type Enrolment, parseContacts, parseEnrolment } from "./enrolment.ts";
+import { ClientHost } from "./host.ts";
+import { WakingStation } from "./station.ts";
+import { ClientSupervisor } from "./supervisor.ts";
 
 const STEP_MS = 20;
 /** A repeating timer is not freed after its call, so each turn can schedule the next one. */

@@ -1,7 +1,7 @@
 /** The default export of the module "balsa" on an ESP32 that is only a client. */
-import { Cluster } from "../../../application/cluster";
-import { type ClusterOptions, checkClientOptions } from "../../../application/options";
-import { ClientBoard, clientSupervisor } from "./board";
+import { Cluster } from "../../../application/cluster.ts";
+import { type ClusterOptions, checkClientOptions } from "../../../application/options.ts";
+import { ClientBoard, clientSupervisor } from "./board.ts";
 
 /** Modules are frozen into flash, so this is a global. */
 interface Globals {

@@ -1,12 +1,12 @@
 /** The serial line of a board that is only a client. It takes the requests of `balsa adopt --client` (../../board/serial/adoption.ts). */
 import { consoleOpen, consoleRead, consoleWrite } from "../../../platform/moddable/natives";
-import { printLine } from "../../board/abort";
-import { formatCluster } from "../../board/identity";
-import { CHECKED, checkedLine, checkedWords } from "../../board/serial/checked-line";
-import { LineReader } from "../../board/serial/line";
-import { checkNetwork, type Settings, type TextStore } from "../../board/settings";
-import { messageOf } from "../../board/text";
-import { CLIENT, CONTACTS, ENROLMENT, parseContacts, parseEnrolment } from "./enrolment";
+import { printLine } from "../../board/abort.ts";
+import { formatCluster } from "../../board/identity.ts";
+import { CHECKED, checkedLine, checkedWords } from "../../board/serial/checked-line.ts";
+import { LineReader } from "../../board/serial/line.ts";
+import { checkNetwork, type Settings, type TextStore } from "../../board/settings.ts";
+import { messageOf } from "../../board/text.ts";
+import { CLIENT, CONTACTS, ENROLMENT, parseContacts, parseEnrolment } from "./enrolment.ts";
 
 const READ_BYTES = 256;
 

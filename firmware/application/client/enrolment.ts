@@ -4,9 +4,9 @@
  *   client     CLUSTER USER KEY-ID KEY PREFIX   one value, so a power cut leaves the old one or the new one
  *   contacts   ID=ADDRESS:PORT,…                where the members were last, the leader first
  */
-import type { Contact, Credentials } from "../../../application/remote/link";
-import { parseEndpoint, parseJoiner } from "../../board/identity";
-import { parseKey } from "../../board/key";
+import type { Contact, Credentials } from "../../../application/remote/link.ts";
+import { parseEndpoint, parseJoiner } from "../../board/identity.ts";
+import { parseKey } from "../../board/key.ts";
 
 export const ENROLMENT = "client";
 export const CONTACTS = "contacts";

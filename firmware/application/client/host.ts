@@ -1,14 +1,14 @@
 /** What a client board does on a chip and on an emulated board: its turn, and the end of its waking. */
 
-import type { Host, Remote } from "../../../application/access/host";
-import { isGranting } from "../../../application/calls/expiry";
-import { Farewell } from "../../../application/calls/farewell";
-import { RemoteLink } from "../../../application/remote/link";
-import { Runtime } from "../../../application/runtime/runtime";
-import { PROFILE_A } from "../../../core/limits";
-import type { Clock, Entropy } from "../../../core/ports";
-import type { Enrolment } from "./enrolment";
-import type { ClientSupervisor } from "./supervisor";
+import type { Host, Remote } from "../../../application/access/host.ts";
+import { isGranting } from "../../../application/calls/expiry.ts";
+import { Farewell } from "../../../application/calls/farewell.ts";
+import { RemoteLink } from "../../../application/remote/link.ts";
+import { Runtime } from "../../../application/runtime/runtime.ts";
+import { PROFILE_A } from "../../../core/limits.ts";
+import type { Clock, Entropy } from "../../../core/ports.ts";
+import type { Enrolment } from "./enrolment.ts";
+import type { ClientSupervisor } from "./supervisor.ts";
 
 export abstract class ClientHost implements Host, Remote {
 	readonly node = null;

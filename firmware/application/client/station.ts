@@ -4,7 +4,7 @@
  */
 import { milliseconds, radioAccessPoint } from "../../../platform/moddable/natives";
 import { sleepNoteRead, sleepNoteWrite } from "../../../platform/moddable/sleep/natives";
-import { Station } from "../../../platform/moddable/station";
+import { Station } from "../../../platform/moddable/station.ts";
 
 /** The note has the BSSID, the channel, and the number of joins that may still use them. */
 const CHANNEL_AT = 6;

@@ -1,10 +1,10 @@
 /** The supervisor of a client board. After a failure, the board sleeps before it tries again, to spare its battery. */
 
-import type { ClusterOptions } from "../../../application/options";
-import type { Runtime } from "../../../application/runtime/runtime";
-import { RESET_DEEP_SLEEP } from "../../../core/text/resets";
-import type { TextStore } from "../../board/settings";
-import { type Platform, Supervisor } from "../supervisor";
+import type { ClusterOptions } from "../../../application/options.ts";
+import type { Runtime } from "../../../application/runtime/runtime.ts";
+import { RESET_DEEP_SLEEP } from "../../../core/text/resets.ts";
+import type { TextStore } from "../../board/settings.ts";
+import { type Platform, Supervisor } from "../supervisor.ts";
 
 /** A setting: how many wakings in a row have failed. It stops at FAILED_MAX, so a lasting failure does not wear the flash. */
 const FAILED = "failed";

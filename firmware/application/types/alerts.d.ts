@@ -1,6 +1,6 @@
 /** The types of the module "balsa/alerts" on a board, for the SDK's build and for tsconfig-application.json. */
-import type { AlertOptions } from "../../../application/alerts/wording";
-import type { Cluster } from "../../../application/cluster";
+import type { AlertOptions } from "../../../application/alerts/wording.ts";
+import type { Cluster } from "../../../application/cluster.ts";
 
 export type { AlertOptions };
 

@@ -10,13 +10,13 @@
  * The request `NUMBER MAC COMMAND…` gets the response `NUMBER done|refused …`. The program repeats a request until it has a
  * response, so a second copy of a request changes nothing. MAC is that of the board, or empty for any.
  */
-import { readSecrets } from "../../../core/journal/secret";
-import { HIGHEST_LEVEL } from "../../../core/level";
-import { between, type Slices } from "../../../core/slices";
-import { formatMember, formatWaiting, type Seat } from "../format";
-import { DEFAULT_PORT, formatCluster, parseJoiner } from "../identity";
-import { checkJournalVersion, journalOwner } from "../journal-owner";
-import { keyName, parseKey } from "../key";
+import { readSecrets } from "../../../core/journal/secret.ts";
+import { HIGHEST_LEVEL } from "../../../core/level.ts";
+import { between, type Slices } from "../../../core/slices.ts";
+import { formatMember, formatWaiting, type Seat } from "../format.ts";
+import { DEFAULT_PORT, formatCluster, parseJoiner } from "../identity.ts";
+import { checkJournalVersion, journalOwner } from "../journal-owner.ts";
+import { keyName, parseKey } from "../key.ts";
 import {
 	ADMITTED,
 	admissionName,
@@ -26,9 +26,9 @@ import {
 	PREPARED,
 	PREPARING,
 	parseSpareChannel,
-} from "../settings";
-import { fromHex, messageOf } from "../text";
-import { checkedLine, checkedWords } from "./checked-line";
+} from "../settings.ts";
+import { fromHex, messageOf } from "../text.ts";
+import { checkedLine, checkedWords } from "./checked-line.ts";
 
 export interface Adoptee extends Seat {
 	/** IPv4 in dotted form, "" while the board has not joined a network. */

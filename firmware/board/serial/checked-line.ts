@@ -2,8 +2,8 @@
  * The lines that a program and a board's console exchange: `@CHECKSUM WORD…`, with percent-encoded words. A serial line loses
  * bytes, and 192.168.1.11 without its last digit is still an address.
  */
-import { crc32c } from "../../../core/bytes";
-import { bytesOf } from "../text";
+import { crc32c } from "../../../core/bytes.ts";
+import { bytesOf } from "../text.ts";
 
 export const CHECKED = "@";
 const HEAD_LENGTH = 10;

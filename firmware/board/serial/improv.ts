@@ -3,9 +3,9 @@
  * packets share the line with the console: "IMPROV", version 1, type, length, data, and the sum of all these bytes.
  */
 import { chipName, consoleWriteBytes, milliseconds } from "../../../platform/moddable/natives";
-import type { Station } from "../../../platform/moddable/station";
-import { checkNetwork, type Settings } from "../settings";
-import { bytesOf, decode } from "../text";
+import type { Station } from "../../../platform/moddable/station.ts";
+import { checkNetwork, type Settings } from "../settings.ts";
+import { bytesOf, decode } from "../text.ts";
 
 /** As in host/page/flasher/manifest.json: ESP Web Tools compares them. */
 const FIRMWARE = "Balsa";

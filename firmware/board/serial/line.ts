@@ -1,7 +1,7 @@
 /** Turns the bytes of a serial line into lines of text, with echo and backspace for the person at the terminal. */
 
-import { decode, isContinuation } from "../text";
-import { CHECKED } from "./checked-line";
+import { decode, isContinuation } from "../text.ts";
+import { CHECKED } from "./checked-line.ts";
 
 /** Most bytes of a line. A list of 15 members with ports and MAC addresses fits. */
 export const LINE_BYTES_MAX = 768;

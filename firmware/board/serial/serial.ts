@@ -1,13 +1,13 @@
 /** A board's serial line, which three parties share: a person, `balsa adopt`, and a browser that speaks Improv. */
-import { between, type Slices } from "../../../core/slices";
+import { between, type Slices } from "../../../core/slices.ts";
 import { consoleOpen, consoleRead, consoleWrite } from "../../../platform/moddable/natives";
-import { printLine } from "../abort";
-import type { Task } from "../task";
-import { type Adoptee, respond } from "./adoption";
-import { CHECKED } from "./checked-line";
-import { type Actions, Console } from "./console";
-import { Improv, type ImprovBoard } from "./improv";
-import { LineReader } from "./line";
+import { printLine } from "../abort.ts";
+import type { Task } from "../task.ts";
+import { type Adoptee, respond } from "./adoption.ts";
+import { CHECKED } from "./checked-line.ts";
+import { type Actions, Console } from "./console.ts";
+import { Improv, type ImprovBoard } from "./improv.ts";
+import { LineReader } from "./line.ts";
 
 const READ_BYTES = 64;
 /** As much as the driver's buffer holds. A sender that never stops must not keep the node from its turns. */

@@ -1,17 +1,17 @@
 /** The member that a client board talks to. It runs in the same engine, and takes all of its memory at its start. */
-import { Command, PUT, REGISTER } from "../../../core/command";
-import { ENTRY_COMMAND } from "../../../core/entry";
-import { PROFILE_A } from "../../../core/limits";
-import type { Network } from "../../../core/ports";
-import { DONE } from "../../../core/reasons";
-import type { Member } from "../../../core/replica/member";
-import { Replica } from "../../../core/replica/replica";
-import { OPERATION_WRITE } from "../../../core/wire/client-messages";
-import { NATIVE_CIPHER } from "../../../platform/native/cipher";
+import { Command, PUT, REGISTER } from "../../../core/command.ts";
+import { ENTRY_COMMAND } from "../../../core/entry.ts";
+import { PROFILE_A } from "../../../core/limits.ts";
+import type { Network } from "../../../core/ports.ts";
+import { DONE } from "../../../core/reasons.ts";
+import type { Member } from "../../../core/replica/member.ts";
+import { Replica } from "../../../core/replica/replica.ts";
+import { OPERATION_WRITE } from "../../../core/wire/client-messages.ts";
+import { NATIVE_CIPHER } from "../../../platform/native/cipher.ts";
 import type { Plan } from "../../../platform/qemu/chip/plan";
-import { BoardEntropy } from "../../../platform/qemu/entropy";
-import { BoardFlash } from "../../../platform/qemu/flash";
-import { DEFAULT_PORT } from "../../board/identity";
+import { BoardEntropy } from "../../../platform/qemu/entropy.ts";
+import { BoardFlash } from "../../../platform/qemu/flash.ts";
+import { DEFAULT_PORT } from "../../board/identity.ts";
 
 const STEP_MS = 20;
 const START_MS_MAX = 60_000;

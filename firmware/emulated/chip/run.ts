@@ -16,16 +16,16 @@ import {
 	stopWatchdog,
 } from "../../../platform/qemu/board";
 import plan from "../../../platform/qemu/chip/plan";
-import wiring, { INPUT_MS, rewire } from "../../../platform/qemu/chip/wiring";
-import LocalDate from "../../../platform/simulated/modules/date";
-import { fromArrayBuffer, fromString } from "../../../platform/simulated/modules/text";
-import { SimulatedTimeServer } from "../../../platform/simulated/time-server";
-import type { Timers } from "../../../platform/simulated/timers";
-import type { Connections } from "../../../platform/simulated/wiring";
-import type { Supervisor } from "../../application/supervisor";
-import type { AbortHook } from "../../board/abort";
-import type { ServingMember } from "./member";
-import { native as loneNative, SDK as SMALL_SDK, state } from "./stand-ins";
+import wiring, { INPUT_MS, rewire } from "../../../platform/qemu/chip/wiring.ts";
+import LocalDate from "../../../platform/simulated/modules/date.ts";
+import { fromArrayBuffer, fromString } from "../../../platform/simulated/modules/text.ts";
+import { SimulatedTimeServer } from "../../../platform/simulated/time-server.ts";
+import type { Timers } from "../../../platform/simulated/timers.ts";
+import type { Connections } from "../../../platform/simulated/wiring.ts";
+import type { Supervisor } from "../../application/supervisor.ts";
+import type { AbortHook } from "../../board/abort.ts";
+import type { ServingMember } from "./member.ts";
+import { native as loneNative, SDK as SMALL_SDK, state } from "./stand-ins.ts";
 
 const SLOT_BYTES = 16;
 /** It is a prime, so that the samples do not always meet the same phase of a program's timers. */

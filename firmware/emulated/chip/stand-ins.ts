@@ -1,10 +1,10 @@
 /** The natives of an ESP32 and the modules of its SDK, on the emulated board. They take as little memory as they can. */
 
-import { FREE } from "../../../application/page/server";
+import { FREE } from "../../../application/page/server.ts";
 import type * as Natives from "../../../platform/moddable/natives";
 import type * as Page from "../../../platform/moddable/page/natives";
 import { flashErase, flashProgram, flashRead, flashSize, print, random32 } from "../../../platform/qemu/board";
-import { bytesOf } from "../../board/text";
+import { bytesOf } from "../../board/text.ts";
 
 interface Alarm {
 	readonly callback: () => void;

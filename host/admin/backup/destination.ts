@@ -1,9 +1,9 @@
 /** What a backup may replace: an empty file, or an earlier backup. It keeps a copy of a backup that it does not supersede. */
 import { existsSync } from "node:fs";
-import { bytesWriter, replacedBy, writeWhole } from "../../../platform/node/files/durable-file";
-import { readLimited } from "../../../platform/node/files/limited-file";
-import { Refusal } from "../../../platform/node/refusal";
-import { BACKUP_BYTES_MAX, type Backup, readBackup } from "./file";
+import { bytesWriter, replacedBy, writeWhole } from "../../../platform/node/files/durable-file.ts";
+import { readLimited } from "../../../platform/node/files/limited-file.ts";
+import { Refusal } from "../../../platform/node/refusal.ts";
+import { BACKUP_BYTES_MAX, type Backup, readBackup } from "./file.ts";
 
 /** A checksum and JSON, as in each line of a backup. One such line is enough, because the others may be damaged. */
 const LINE = /^(\ufeff)?[0-9a-f]{8} \{"/m;

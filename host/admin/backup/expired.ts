@@ -1,9 +1,9 @@
 /** Lets the time between a backup and its restore pass for the leases, so that no old value returns as current. */
-import { CLAIM, isBookkeeping, OWN_PREFIX, spelledLease, spellingOf } from "../../../core/client/keys";
-import { etcdNameOf } from "../../../core/client/recipes/line";
-import type { Pair } from "../../../platform/node/client/client";
-import { escaped } from "../../terminal/terminal-text";
-import type { Backup } from "./file";
+import { CLAIM, isBookkeeping, OWN_PREFIX, spelledLease, spellingOf } from "../../../core/client/keys.ts";
+import { etcdNameOf } from "../../../core/client/recipes/line.ts";
+import type { Pair } from "../../../platform/node/client/client.ts";
+import { escaped } from "../../terminal/terminal-text.ts";
+import type { Backup } from "./file.ts";
 
 /**
  * @returns true for the key of a job, a lock or a queue's worker, also in etcd's spelling. Its holder may have renewed

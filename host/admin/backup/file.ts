@@ -12,16 +12,16 @@
  * save` accepts. Later versions keep the checksum of the first line, and its field `balsaBackup`. A new field
  * needs no new version, because readers ignore it.
  */
-import { crc32c } from "../../../core/bytes";
-import type { Configuration } from "../../../core/configuration";
-import { BASE_LEVEL } from "../../../core/level";
-import type { Pair } from "../../../platform/node/client/client";
-import { hex32 } from "../../../platform/node/drivers/cluster-id";
-import { readLimited } from "../../../platform/node/files/limited-file";
-import type { StoreState } from "../../../platform/node/member/restored-image";
-import { Refusal } from "../../../platform/node/refusal";
-import { field } from "../../terminal/key-output";
-import { isUser } from "./users";
+import { crc32c } from "../../../core/bytes.ts";
+import type { Configuration } from "../../../core/configuration.ts";
+import { BASE_LEVEL } from "../../../core/level.ts";
+import type { Pair } from "../../../platform/node/client/client.ts";
+import { hex32 } from "../../../platform/node/drivers/cluster-id.ts";
+import { readLimited } from "../../../platform/node/files/limited-file.ts";
+import type { StoreState } from "../../../platform/node/member/restored-image.ts";
+import { Refusal } from "../../../platform/node/refusal.ts";
+import { field } from "../../terminal/key-output.ts";
+import { isUser } from "./users.ts";
 
 /** The largest backup has 14 MB: a full store of profile L, whose values are control characters. */
 export const BACKUP_BYTES_MAX = 16 * 1024 * 1024;

@@ -7,12 +7,12 @@
  *   CRC {"revision":931,"changes":[…]}          what the next revision has changed
  */
 import { closeSync, ftruncateSync, rmSync } from "node:fs";
-import type { Pair, WatchEvent } from "../../../platform/node/client/client";
-import { nextKey } from "../../../platform/node/client/data";
-import { openWorkingFile, writeAll } from "../../../platform/node/files/durable-file";
-import { readUpTo } from "../../../platform/node/files/limited-file";
-import { Refusal } from "../../../platform/node/refusal";
-import { BACKUP_BYTES_MAX, type Fields, fieldsOf, LineWriter, linesOf, pairOf } from "./file";
+import type { Pair, WatchEvent } from "../../../platform/node/client/client.ts";
+import { nextKey } from "../../../platform/node/client/data.ts";
+import { openWorkingFile, writeAll } from "../../../platform/node/files/durable-file.ts";
+import { readUpTo } from "../../../platform/node/files/limited-file.ts";
+import { Refusal } from "../../../platform/node/refusal.ts";
+import { BACKUP_BYTES_MAX, type Fields, fieldsOf, LineWriter, linesOf, pairOf } from "./file.ts";
 
 function nameOf({ key }: Pair): string {
 	return Buffer.from(key).toString("latin1");

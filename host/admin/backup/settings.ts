@@ -1,11 +1,11 @@
 /** Reads what made a cluster, apart from its keys: a backup carries it to the new one. */
-import { limitsFingerprint } from "../../../core/limits";
-import { METRIC_LIMITS } from "../../../core/wire/records";
-import type { BalsaClient } from "../../../platform/node/client/client";
-import { addressName } from "../../../platform/node/drivers/network";
-import { PROFILES } from "../../../platform/node/member/profile";
-import { failureOf, refused } from "../../terminal/exit";
-import { type Settings, sharedNumbers } from "./file";
+import { limitsFingerprint } from "../../../core/limits.ts";
+import { METRIC_LIMITS } from "../../../core/wire/records.ts";
+import type { BalsaClient } from "../../../platform/node/client/client.ts";
+import { addressName } from "../../../platform/node/drivers/network.ts";
+import { PROFILES } from "../../../platform/node/member/profile.ts";
+import { failureOf, refused } from "../../terminal/exit.ts";
+import { type Settings, sharedNumbers } from "./file.ts";
 
 /** @throws CommandFailure if the cluster does not answer */
 export async function readSettings(client: BalsaClient, timeoutMs: number): Promise<Settings> {

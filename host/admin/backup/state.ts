@@ -1,13 +1,13 @@
 /** Reads the whole store of a running cluster as it was at one revision. */
 import { isDeepStrictEqual } from "node:util";
-import { COMPACTED, DONE, FUTURE_REVISION } from "../../../core/reasons";
-import { type BalsaClient, WatchFailure } from "../../../platform/node/client/client";
-import type { StoreState } from "../../../platform/node/member/restored-image";
-import { failureOf, refused } from "../../terminal/exit";
-import type { Backup } from "./file";
-import type { Progress } from "./progress";
-import { readSettings } from "./settings";
-import { readUsers, withUsers } from "./users";
+import { COMPACTED, DONE, FUTURE_REVISION } from "../../../core/reasons.ts";
+import { type BalsaClient, WatchFailure } from "../../../platform/node/client/client.ts";
+import type { StoreState } from "../../../platform/node/member/restored-image.ts";
+import { failureOf, refused } from "../../terminal/exit.ts";
+import type { Backup } from "./file.ts";
+import type { Progress } from "./progress.ts";
+import { readSettings } from "./settings.ts";
+import { readUsers, withUsers } from "./users.ts";
 
 /** Takes a line for people. */
 type Say = (text: string) => void;

@@ -1,9 +1,9 @@
 /** The records of clients with keys of their own (core/replica/kv/users.ts). A backup has them among its keys. */
-import { DONE } from "../../../core/reasons";
-import { PREFIX_AT, PREFIX_LENGTH_AT } from "../../../core/replica/kv/users";
-import { isUserKey, USERS_BEGIN, USERS_END } from "../../../core/user-keys";
-import type { BalsaClient, Pair } from "../../../platform/node/client/client";
-import { failureOf } from "../../terminal/exit";
+import { DONE } from "../../../core/reasons.ts";
+import { PREFIX_AT, PREFIX_LENGTH_AT } from "../../../core/replica/kv/users.ts";
+import { isUserKey, USERS_BEGIN, USERS_END } from "../../../core/user-keys.ts";
+import type { BalsaClient, Pair } from "../../../platform/node/client/client.ts";
+import { failureOf } from "../../terminal/exit.ts";
 
 export function isUser({ key }: Pair): boolean {
 	return isUserKey(key, 0, key.length);

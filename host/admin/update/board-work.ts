@@ -1,7 +1,7 @@
 /** What one board does with the new image, compared with what it did before. */
-import { inert } from "../../../firmware/board/text";
-import type { Fault, Work } from "../../../platform/node/client/records";
-import { oneLine } from "../work-problems";
+import { inert } from "../../../firmware/board/text.ts";
+import type { Fault, Work } from "../../../platform/node/client/records.ts";
+import { oneLine } from "../work-problems.ts";
 
 /** A board may shorten a text, so only its beginning is compared. */
 const COMPARED_LENGTH = 30;

@@ -1,5 +1,5 @@
 /** Reads a firmware file: the application of an ESP32, or the ELF file of the emulated board. */
-import { crc32c } from "../../../core/bytes";
+import { crc32c } from "../../../core/bytes.ts";
 
 export interface Image {
 	/** The number that a board reports while it runs the image (platform/native/slots.h). */

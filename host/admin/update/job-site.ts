@@ -1,13 +1,13 @@
 /** What an update reads to follow the work of the boards. */
-import { EXCLUDING, jobNameOf, leaseIdBound, SHARING, spelledLease, waiterRange } from "../../../core/client/keys";
-import { DONE } from "../../../core/reasons";
-import { RESETS } from "../../../core/text/resets";
-import { METRIC_RESET_REASON } from "../../../core/wire/records";
-import type { BalsaClient } from "../../../platform/node/client/client";
-import { nextKey } from "../../../platform/node/client/data";
-import { readProblems } from "../../../platform/node/client/problems";
-import { readJobs, readProgramFailure, readWork, type Work } from "../../../platform/node/client/records";
-import { errorLine } from "../program-problems";
+import { EXCLUDING, jobNameOf, leaseIdBound, SHARING, spelledLease, waiterRange } from "../../../core/client/keys.ts";
+import { DONE } from "../../../core/reasons.ts";
+import { RESETS } from "../../../core/text/resets.ts";
+import { METRIC_RESET_REASON } from "../../../core/wire/records.ts";
+import type { BalsaClient } from "../../../platform/node/client/client.ts";
+import { nextKey } from "../../../platform/node/client/data.ts";
+import { readProblems } from "../../../platform/node/client/problems.ts";
+import { readJobs, readProgramFailure, readWork, type Work } from "../../../platform/node/client/records.ts";
+import { errorLine } from "../program-problems.ts";
 
 /** Time limit of one question. */
 export const ASK_MS = 1000;

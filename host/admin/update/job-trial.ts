@@ -1,5 +1,5 @@
 /** Judges whether one job starts on the new image, from what the updated boards report. */
-import type { JobState } from "../../../platform/node/client/records";
+import type { JobState } from "../../../platform/node/client/records.ts";
 
 /** A job counts as tried after it has run for so long. */
 const RUN_MS = 5000;

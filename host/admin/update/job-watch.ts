@@ -14,14 +14,14 @@
  *
  * A job counts as running from its `onStart`, also while `restMs` keeps its output off.
  */
-import { BAD_REQUEST, DONE } from "../../../core/reasons";
-import { UPDATE_LOOK } from "../../../core/wire/client-messages";
-import type { BalsaClient } from "../../../platform/node/client/client";
-import { readJobs } from "../../../platform/node/client/records";
-import { errorLine } from "../program-problems";
-import { BoardWork, faultLine, isSameFault, type Task, type TaskFault } from "./board-work";
-import { ASK_MS, crashOf, waitersOf, workOf } from "./job-site";
-import { JobTrial } from "./job-trial";
+import { BAD_REQUEST, DONE } from "../../../core/reasons.ts";
+import { UPDATE_LOOK } from "../../../core/wire/client-messages.ts";
+import type { BalsaClient } from "../../../platform/node/client/client.ts";
+import { readJobs } from "../../../platform/node/client/records.ts";
+import { errorLine } from "../program-problems.ts";
+import { BoardWork, faultLine, isSameFault, type Task, type TaskFault } from "./board-work.ts";
+import { ASK_MS, crashOf, waitersOf, workOf } from "./job-site.ts";
+import { JobTrial } from "./job-trial.ts";
 
 /** A sensor may need so long after a boot, and the old boards may need so long to notice a dry well too. */
 const FAULT_MS = 15_000;

@@ -3,9 +3,9 @@
  * also take the update back.
  */
 import { setTimeout as pause } from "node:timers/promises";
-import { isVoting, ROLE_VOTER } from "../../../core/configuration";
-import { PHASE_CONFIRMED, PHASE_ON_TRIAL, PHASE_RESTARTING } from "../../../core/ports";
-import { BAD_REQUEST, CONFLICT, DONE, NO_SPACE } from "../../../core/reasons";
+import { isVoting, ROLE_VOTER } from "../../../core/configuration.ts";
+import { PHASE_CONFIRMED, PHASE_ON_TRIAL, PHASE_RESTARTING } from "../../../core/ports.ts";
+import { BAD_REQUEST, CONFLICT, DONE, NO_SPACE } from "../../../core/reasons.ts";
 import {
 	UPDATE_BEGIN,
 	UPDATE_CONFIRM,
@@ -14,17 +14,17 @@ import {
 	UPDATE_REJECT,
 	UPDATE_REVERT,
 	UPDATE_WRITE,
-} from "../../../core/wire/client-messages";
-import type { BalsaClient } from "../../../platform/node/client/client";
-import type { FirmwareAnswer, FirmwareOrder, Slots } from "../../../platform/node/client/firmware";
-import type { Membership } from "../../../platform/node/client/membership";
-import { type ProgramFailure, readProgramFailure } from "../../../platform/node/client/records";
-import { CommandFailure, EXIT_UNKNOWN, failureOf, refused } from "../../terminal/exit";
-import { errorLine } from "../program-problems";
-import { type Image, imageName } from "./image";
-import { ASK_MS, bootOf } from "./job-site";
-import { CORRECT, type JobWatch, type Refusal } from "./job-watch";
-import { isMistake } from "./verdict";
+} from "../../../core/wire/client-messages.ts";
+import type { BalsaClient } from "../../../platform/node/client/client.ts";
+import type { FirmwareAnswer, FirmwareOrder, Slots } from "../../../platform/node/client/firmware.ts";
+import type { Membership } from "../../../platform/node/client/membership.ts";
+import { type ProgramFailure, readProgramFailure } from "../../../platform/node/client/records.ts";
+import { CommandFailure, EXIT_UNKNOWN, failureOf, refused } from "../../terminal/exit.ts";
+import { errorLine } from "../program-problems.ts";
+import { type Image, imageName } from "./image.ts";
+import { ASK_MS, bootOf } from "./job-site.ts";
+import { CORRECT, type JobWatch, type Refusal } from "./job-watch.ts";
+import { isMistake } from "./verdict.ts";
 
 export interface UpdateOptions {
 	/** Time limit of each wait. */

@@ -1,15 +1,15 @@
 /** The flash and the settings of a chip after `balsa adopt`, in a cluster of one member. */
-import { Configuration, ROLE_VOTER } from "../../../core/configuration";
-import { SECRET_BYTES } from "../../../core/journal/secret";
-import { MAY_READ, MAY_WRITE, SALT_BYTES } from "../../../core/replica/kv/users";
-import { keyOfUser } from "../../../core/secure/keys";
-import { CONTACTS, ENROLMENT, enrolmentText } from "../../../firmware/application/client/enrolment";
-import { DEFAULT_PORT, parseAddress, parseJoiner } from "../../../firmware/board/identity";
-import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
-import { formattedImage } from "../../../platform/node/member/image";
-import { profileNamed } from "../../../platform/node/member/profile";
+import { Configuration, ROLE_VOTER } from "../../../core/configuration.ts";
+import { SECRET_BYTES } from "../../../core/journal/secret.ts";
+import { MAY_READ, MAY_WRITE, SALT_BYTES } from "../../../core/replica/kv/users.ts";
+import { keyOfUser } from "../../../core/secure/keys.ts";
+import { CONTACTS, ENROLMENT, enrolmentText } from "../../../firmware/application/client/enrolment.ts";
+import { DEFAULT_PORT, parseAddress, parseJoiner } from "../../../firmware/board/identity.ts";
+import { NODE_CIPHER } from "../../../platform/node/drivers/cipher.ts";
+import { formattedImage } from "../../../platform/node/member/image.ts";
+import { profileNamed } from "../../../platform/node/member/profile.ts";
 import type { Plan } from "../../../platform/qemu/chip/plan";
-import { encode, keyOf } from "../../admin/user-records";
+import { encode, keyOf } from "../../admin/user-records.ts";
 
 const CLUSTER = "5d1c0a7be2f94c36";
 const MEMBER = parseJoiner(CLUSTER, "1.1");

@@ -1,23 +1,23 @@
 /** Runs a project's image in XS, with the pools of its manifest, and says how much memory stays free. */
 import { realpathSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { CALM_MS } from "../../../firmware/board/crashes";
-import { Refusal } from "../../../platform/node/refusal";
-import { writeFlash } from "../../emulator/flash-file";
-import { run } from "../../system/process";
-import { writeCompleted } from "../completion/completed";
-import { needsOf } from "../completion/needs";
-import { boardParameters } from "../emulated/emulator";
-import { chipOf } from "../moddable/chips";
-import { readManifest } from "../moddable/manifest";
-import { targetIn } from "../project";
-import { inFolder } from "../toolchain/bytecode";
-import type { Report } from "../toolchain/engine";
-import { BOARD_MEMORY, type Creation, checkMemory } from "../toolchain/memory";
-import { CORTEX_M } from "../toolchain/processors";
-import { adopted, journalOf } from "./adoption";
-import { buildChipImage } from "./image";
-import { judgeStack, STACK_REPORTS, type Stack } from "./stack";
+import { CALM_MS } from "../../../firmware/board/crashes.ts";
+import { Refusal } from "../../../platform/node/refusal.ts";
+import { writeFlash } from "../../emulator/flash-file.ts";
+import { run } from "../../system/process.ts";
+import { writeCompleted } from "../completion/completed.ts";
+import { needsOf } from "../completion/needs.ts";
+import { boardParameters } from "../emulated/emulator.ts";
+import { chipOf } from "../moddable/chips.ts";
+import { readManifest } from "../moddable/manifest.ts";
+import { targetIn } from "../project.ts";
+import { inFolder } from "../toolchain/bytecode.ts";
+import type { Report } from "../toolchain/engine.ts";
+import { BOARD_MEMORY, type Creation, checkMemory } from "../toolchain/memory.ts";
+import { CORTEX_M } from "../toolchain/processors.ts";
+import { adopted, journalOf } from "./adoption.ts";
+import { buildChipImage } from "./image.ts";
+import { judgeStack, STACK_REPORTS, type Stack } from "./stack.ts";
 
 /** For simulated devices, and for the member that serves a client board. */
 const ROOM = { slots: 4096, chunkBytes: 131_072 };

@@ -2,15 +2,15 @@
 import { readFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { transformSync } from "esbuild";
-import { Refusal } from "../../../platform/node/refusal";
-import { readModule } from "../../system/text-file";
-import { BELOW_DRIVERS, SIMULATED } from "../board-modules";
-import { type Drivers, needsC, notSimulated } from "../drivers";
-import { importsOf, nativesOf } from "../moddable/imports";
-import { isBalsas, type Manifest, readManifest } from "../moddable/manifest";
-import { OTHER_COPY, writeTranslated } from "../moddable/translated";
-import { type Bundle, originsOf } from "../toolchain/bundle";
-import { apply } from "../toolchain/source";
+import { Refusal } from "../../../platform/node/refusal.ts";
+import { readModule } from "../../system/text-file.ts";
+import { BELOW_DRIVERS, SIMULATED } from "../board-modules.ts";
+import { type Drivers, needsC, notSimulated } from "../drivers.ts";
+import { importsOf, nativesOf } from "../moddable/imports.ts";
+import { isBalsas, type Manifest, readManifest } from "../moddable/manifest.ts";
+import { OTHER_COPY, writeTranslated } from "../moddable/translated.ts";
+import { type Bundle, originsOf } from "../toolchain/bundle.ts";
+import { apply } from "../toolchain/source.ts";
 
 /** The SDK's modules that have a stand-in. */
 const OF_SDK = [
@@ -77,7 +77,7 @@ export function loadedBy(manifest: Manifest, drivers?: Drivers): Map<string, Mod
 			);
 		if (!manifest.modules.has(name) && needsC(path)) throw onlyOnChip(path);
 		const { code, origin } = javascriptOf(path);
-		const { certain, hasComputed } = importsOf(name, code);
+		const { certain, hasComputed } = importsOf(name, code, path.endsWith(".ts"));
 		const edits = certain.map(({ end, name, start }) => ({ start, end, text: JSON.stringify(name) }));
 		loaded.set(name, { path, code: apply(code, edits), origin });
 		for (const each of certain) follow(each.name, name);

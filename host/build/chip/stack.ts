@@ -3,9 +3,9 @@
  * the same calls as a chip, but its frames have other sizes. Above all, newlib's `jmp_buf` has 304 bytes on RISC-V, and
  * each running `async` function or level of `JSON.stringify` has one.
  */
-import { Refusal } from "../../../platform/node/refusal";
-import { chipOf } from "../moddable/chips";
-import { type Creation, machineStackBytes } from "../toolchain/memory";
+import { Refusal } from "../../../platform/node/refusal.ts";
+import { chipOf } from "../moddable/chips.ts";
+import { type Creation, machineStackBytes } from "../toolchain/memory.ts";
 
 /**
  * They are fitted to whole images on emulated chips, in bytes:

@@ -1,10 +1,10 @@
 /** Writes the manifest from which an image is built: the project's own, with all that its program needs. */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { creationIn } from "../moddable/manifest";
-import type { Creation } from "../toolchain/memory";
-import type { Needs } from "./needs";
-import { poolsOf } from "./pools";
+import { creationIn } from "../moddable/manifest.ts";
+import type { Creation } from "../toolchain/memory.ts";
+import type { Needs } from "./needs.ts";
+import { poolsOf } from "./pools.ts";
 
 /** @returns only what differs, so that pools from a manifest that only mcconfig can read still count */
 function changes(from: Partial<Creation>, to: Creation): object {

@@ -3,12 +3,12 @@
  * check of the memory all ask here, so they agree.
  */
 import { basename, dirname } from "node:path";
-import { Refusal } from "../../../platform/node/refusal";
-import { driversOf } from "../drivers";
-import { chipOf } from "../moddable/chips";
-import { EXTRAS, type Extra } from "../moddable/extras";
-import { type Part, PROFILE_MANIFESTS, type Profile } from "../moddable/manifest";
-import { IO_GLOBAL, usesOf } from "./uses";
+import { Refusal } from "../../../platform/node/refusal.ts";
+import { driversOf } from "../drivers.ts";
+import { chipOf } from "../moddable/chips.ts";
+import { EXTRAS, type Extra } from "../moddable/extras.ts";
+import { type Part, PROFILE_MANIFESTS, type Profile } from "../moddable/manifest.ts";
+import { IO_GLOBAL, usesOf } from "./uses.ts";
 
 const IO = "manifest-io.json";
 /** What that manifest brings. Every image has `Digital`. */

@@ -1,12 +1,12 @@
 /** The pools of XS follow the profile, the chip and the imports. A project's `creation` can enlarge them. */
 import { realpathSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { isOfPlatform } from "../drivers";
-import { chipOf } from "../moddable/chips";
-import { creationIn, defaultCreation, isBalsas, type Profile } from "../moddable/manifest";
-import { targetIn } from "../project";
-import { type Creation, POOLS_BYTES_MAX, SLOT_BYTES } from "../toolchain/memory";
-import { checkChip, includes, type Needs, needsOf } from "./needs";
+import { isOfPlatform } from "../drivers.ts";
+import { chipOf } from "../moddable/chips.ts";
+import { creationIn, defaultCreation, isBalsas, type Profile } from "../moddable/manifest.ts";
+import { targetIn } from "../project.ts";
+import { type Creation, POOLS_BYTES_MAX, SLOT_BYTES } from "../toolchain/memory.ts";
+import { checkChip, includes, type Needs, needsOf } from "./needs.ts";
 
 /** The least for a member with the page or the alerts. */
 const OF_EXTRAS = { heap: { initial: 5760 }, chunk: { initial: 88_064 } };

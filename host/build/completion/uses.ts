@@ -2,9 +2,9 @@
 import { statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { buildSync } from "esbuild";
-import { readModule } from "../../system/text-file";
-import type { Drivers } from "../drivers";
-import { withoutNatives } from "../moddable/native-syntax";
+import { readModule } from "../../system/text-file.ts";
+import type { Drivers } from "../drivers.ts";
+import { withoutNatives } from "../moddable/native-syntax.ts";
 
 /** Stands for the globals of ECMA-419 among the names of modules. */
 export const IO_GLOBAL = "$globalOfEcma419";

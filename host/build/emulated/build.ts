@@ -6,11 +6,11 @@
 import { copyFileSync, mkdirSync, readFileSync, renameSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { Plugin } from "esbuild";
-import { QEMU } from "../../paths";
-import { must } from "../../system/process";
-import { type Natives, translateToNatives } from "../natives/natives";
-import { bundle, NATIVE_MODULES, type NativeModule } from "../toolchain/bundle";
-import { type Bytecode, compileBytecode, inFolder } from "../toolchain/bytecode";
+import { QEMU } from "../../paths.ts";
+import { must } from "../../system/process.ts";
+import { type Natives, translateToNatives } from "../natives/natives.ts";
+import { bundle, NATIVE_MODULES, type NativeModule } from "../toolchain/bundle.ts";
+import { type Bytecode, compileBytecode, inFolder } from "../toolchain/bytecode.ts";
 import {
 	boardFlags,
 	boardObjects,
@@ -21,11 +21,11 @@ import {
 	OUTPUTS,
 	type Report,
 	SANITIZERS,
-} from "../toolchain/engine";
-import { BOARD_MEMORY, checkMemory, type EngineMemory, WIDE_MEMORY } from "../toolchain/memory";
-import { CORTEX_M, type Processor } from "../toolchain/processors";
-import { compactCodeObjects } from "./compact-code";
-import { boardParameters } from "./emulator";
+} from "../toolchain/engine.ts";
+import { BOARD_MEMORY, checkMemory, type EngineMemory, WIDE_MEMORY } from "../toolchain/memory.ts";
+import { CORTEX_M, type Processor } from "../toolchain/processors.ts";
+import { compactCodeObjects } from "./compact-code.ts";
+import { boardParameters } from "./emulator.ts";
 
 const PRELOAD_TIMEOUT_MS = 60_000;
 

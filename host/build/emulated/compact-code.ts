@@ -2,11 +2,11 @@
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { BUILD, ROOT } from "../../paths";
-import { IDENTIFIERS_HEADER, type Natives } from "../natives/natives";
-import type { Bytecode } from "../toolchain/bytecode";
-import { ownSources } from "../toolchain/engine";
-import { type Compilation, compileObjects } from "../toolchain/objects";
+import { BUILD, ROOT } from "../../paths.ts";
+import { IDENTIFIERS_HEADER, type Natives } from "../natives/natives.ts";
+import type { Bytecode } from "../toolchain/bytecode.ts";
+import { ownSources } from "../toolchain/engine.ts";
+import { type Compilation, compileObjects } from "../toolchain/objects.ts";
 
 const RUNTIME = join(ROOT, "platform/moddable/translated");
 /** JavaScript rounds after each operation, so a product and a sum must not become one instruction. */

@@ -1,7 +1,7 @@
 /** One emulated board as a process, for builds, tests and benchmarks. host/emulator has the launcher of clusters. */
 import type { ChildProcess } from "node:child_process";
-import { spawnTied } from "../../system/tied";
-import { CORTEX_M, type Machine, type Processor } from "../toolchain/processors";
+import { spawnTied } from "../../system/tied.ts";
+import { CORTEX_M, type Machine, type Processor } from "../toolchain/processors.ts";
 
 export interface BoardOptions extends Machine {
 	/** The one that the image was built for; CORTEX_M by default. */

@@ -2,9 +2,9 @@
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { BUILD, IS_INSTALLED, ROOT } from "../../paths";
-import { must } from "../../system/process";
-import { CORTEX_M } from "../toolchain/processors";
+import { BUILD, IS_INSTALLED, ROOT } from "../../paths.ts";
+import { must } from "../../system/process.ts";
+import { CORTEX_M } from "../toolchain/processors.ts";
 
 /** The sources, and the programs that build them. An installed package has those in a bundle. */
 const INPUTS = [

@@ -8,9 +8,9 @@
 import { existsSync, statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { type BuildFailure, build, formatMessagesSync } from "esbuild";
-import { Refusal } from "../../../platform/node/refusal";
-import { BOARD_MODULES, bootOf, driversBeside, resolving } from "../board-modules";
-import { type Bundle, originsOf } from "../toolchain/bundle";
+import { Refusal } from "../../../platform/node/refusal.ts";
+import { BOARD_MODULES, bootOf, driversBeside, resolving } from "../board-modules.ts";
+import { type Bundle, originsOf } from "../toolchain/bundle.ts";
 
 function refusalOf(file: string, { errors }: BuildFailure): Refusal {
 	// esbuild's notes advise options of its own.

@@ -1,10 +1,10 @@
 /** The part of a build that needs no ESP-IDF: the SDK checks the types, compiles the modules and preloads them. */
 import { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { type Build, configure, JOBS, run } from "../moddable/build";
-import { findSmallHeap } from "../moddable/heap";
-import { assignsFields } from "../toolchain/plain-fields";
-import { type Order, prepare } from "./prepare";
+import { type Build, configure, JOBS, run } from "../moddable/build.ts";
+import { findSmallHeap } from "../moddable/heap.ts";
+import { assignsFields } from "../toolchain/plain-fields.ts";
+import { type Order, prepare } from "./prepare.ts";
 
 /** The makefile's rule for a module in TypeScript, with the output and the source. */
 const TYPED = /^\$\(TMP_DIR\)(\/tsc\/\S+) : (\S+)/gm;

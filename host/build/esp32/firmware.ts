@@ -4,12 +4,12 @@
  */
 import { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { BuildFailed, environmentOf, errorsOf, run, workIn } from "../moddable/build";
-import { chipOf } from "../moddable/chips";
-import { findDevice } from "../moddable/findings";
-import { findSmallHeap } from "../moddable/heap";
-import { heapBytesOf, judgeImage } from "../moddable/image";
-import { type Order, prepare } from "./prepare";
+import { BuildFailed, environmentOf, errorsOf, run, workIn } from "../moddable/build.ts";
+import { chipOf } from "../moddable/chips.ts";
+import { findDevice } from "../moddable/findings.ts";
+import { findSmallHeap } from "../moddable/heap.ts";
+import { heapBytesOf, judgeImage } from "../moddable/image.ts";
+import { type Order, prepare } from "./prepare.ts";
 
 interface ImageOrder extends Order {
 	/** NAME=VALUE, for the module mc/config. */

@@ -1,15 +1,15 @@
 /** The one way from a manifest to what mcconfig gets, for `balsa esp32 build`, `build:esp32` and `check:moddable`. */
 import { mkdtempSync, readFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { Refusal } from "../../../platform/node/refusal";
-import { BuildFailed, configure } from "../moddable/build";
-import { checkSlots } from "../moddable/extras";
-import { findStack, hasTree } from "../moddable/findings";
-import { withJsonModules } from "../moddable/json-modules";
-import { contentsOf, partsOf } from "../moddable/manifest";
-import { findUnchecked, PORTABLE_IMAGE } from "../moddable/release";
-import { type Settings, writeSettings } from "../moddable/sdkconfig";
-import { targetIn } from "../project";
+import { Refusal } from "../../../platform/node/refusal.ts";
+import { BuildFailed, configure } from "../moddable/build.ts";
+import { checkSlots } from "../moddable/extras.ts";
+import { findStack, hasTree } from "../moddable/findings.ts";
+import { withJsonModules } from "../moddable/json-modules.ts";
+import { contentsOf, partsOf } from "../moddable/manifest.ts";
+import { findUnchecked, PORTABLE_IMAGE } from "../moddable/release.ts";
+import { type Settings, writeSettings } from "../moddable/sdkconfig.ts";
+import { targetIn } from "../project.ts";
 
 export interface Order {
 	/** Its path. */
@@ -66,8 +66,8 @@ export async function prepare(sdk: string, scratch: string, work: string, order:
 	const unchecked = findUnchecked(sdk);
 	if (unchecked !== undefined) warn(`${unchecked} ${PORTABLE_IMAGE}`);
 	// They need esbuild, which most commands do without.
-	const { needsOf } = await import("../completion/needs");
-	const { writeCompleted } = await import("../completion/completed");
+	const { needsOf } = await import("../completion/needs.ts");
+	const { writeCompleted } = await import("../completion/completed.ts");
 	const needs = needsOf(manifest, target);
 	const { extras } = needs;
 	checkSlots(extras, order.flash);
@@ -92,7 +92,7 @@ export async function prepare(sdk: string, scratch: string, work: string, order:
 	plain.manifest = withJsonModules(join(work, "json"), completed, contents);
 	if (interpreter || unchecked !== undefined) return plain;
 	// The parser and the bundler are optional dependencies.
-	const { findObstacle, writeTranslated } = await import("../moddable/translated");
+	const { findObstacle, writeTranslated } = await import("../moddable/translated.ts");
 	const obstacle = findObstacle(contents);
 	if (obstacle !== undefined) {
 		warn(`Balsa's functions are not translated, so the image is slower: ${obstacle}`);

@@ -3,9 +3,9 @@ import { spawnSync } from "node:child_process";
 import { appendFileSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { cpus, tmpdir } from "node:os";
 import { delimiter, join, resolve } from "node:path";
-import { ROOT } from "../../paths";
-import { findSdk, whereSought } from "./installed";
-import { INSTALL_SDK } from "./release";
+import { ROOT } from "../../paths.ts";
+import { findSdk, whereSought } from "./installed.ts";
+import { INSTALL_SDK } from "./release.ts";
 
 /** Thrown when a tool is missing or fails; the message has the first errors of its output. */
 export class BuildFailed extends Error {

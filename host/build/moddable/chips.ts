@@ -1,5 +1,5 @@
 /** What a build must know of each chip. The sources are those of ESP-IDF 6.0. */
-import { BuildFailed } from "./build";
+import { BuildFailed } from "./build.ts";
 
 export interface Chip {
 	/** In the head of an image (`esp_chip_id_t`). */

@@ -1,9 +1,9 @@
 /** The modules that come with a manifest of their own, and only for members on a chip with more RAM. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { ROOT } from "../../paths";
-import { buildSite } from "../site-files";
-import { BuildFailed } from "./build";
+import { ROOT } from "../../paths.ts";
+import { buildSite } from "../site-files.ts";
+import { BuildFailed } from "./build.ts";
 
 export interface Extra {
 	readonly module: string;

@@ -1,5 +1,5 @@
 /** Requirements of a build for Moddable, checked in the output of the SDK's tools. All functions work on texts. */
-import { BOARD_MEMORY, POOL_BYTES_MAX, POOLS_BYTES_MAX, SLOT_BYTES, TREE_MEMORY } from "../toolchain/memory";
+import { BOARD_MEMORY, POOL_BYTES_MAX, POOLS_BYTES_MAX, SLOT_BYTES, TREE_MEMORY } from "../toolchain/memory.ts";
 
 /** Our own modules, by the folder at the beginning of their names. An application's program is `main`. */
 const OWN = /^((core|application|platform|firmware)\/|(main|balsa(-bundle|-install|\/recipes)?)$)/;

@@ -1,7 +1,7 @@
 /** Estimates what a member leaves of ESP-IDF's heap (docs/esp32.md). */
-import { type Creation, machineStackBytes, SLOT_BYTES } from "../toolchain/memory";
-import { chipOf } from "./chips";
-import { readManifest } from "./manifest";
+import { type Creation, machineStackBytes, SLOT_BYTES } from "../toolchain/memory.ts";
+import { chipOf } from "./chips.ts";
+import { readManifest } from "./manifest.ts";
 
 /** What an idle member took on an emulated C3, without XS and its task: Wi-Fi, lwIP, the other tasks and Balsa's queues. */
 const SYSTEM_BYTES = 105_872;

@@ -1,12 +1,12 @@
 /** Runs a program with translated natives in the SDK's own engine, on this machine. The SDK's tools compile and link it. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { BUILD, MBEDTLS, NATIVE, QEMU, ROOT } from "../../paths";
-import { MBEDTLS_FILES } from "../toolchain/engine";
-import { BuildFailed, makeForHost } from "./build";
-import { readManifest } from "./manifest";
-import { findUnchecked } from "./release";
-import { type Program, writeModules } from "./translated";
+import { BUILD, MBEDTLS, NATIVE, QEMU, ROOT } from "../../paths.ts";
+import { MBEDTLS_FILES } from "../toolchain/engine.ts";
+import { BuildFailed, makeForHost } from "./build.ts";
+import { readManifest } from "./manifest.ts";
+import { findUnchecked } from "./release.ts";
+import { type Program, writeModules } from "./translated.ts";
 
 /** The pools may grow, but they are small enough to be collected often. */
 const CREATION = Object.freeze({

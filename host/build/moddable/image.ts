@@ -1,9 +1,9 @@
 /** Judges what ESP-IDF has built by the files themselves (its manual, "App Image Format" and "Partition Tables"). */
 import { createHash } from "node:crypto";
-import { imageName, imageOf } from "../../admin/update/image";
-import { BuildFailed } from "./build";
-import { chipOf } from "./chips";
-import { slotBytes } from "./partition-table";
+import { imageName, imageOf } from "../../admin/update/image.ts";
+import { BuildFailed } from "./build.ts";
+import { chipOf } from "./chips.ts";
+import { slotBytes } from "./partition-table.ts";
 
 const IMAGE = { chipAt: 12, elfHashAt: 0xb0, hashBytes: 32 };
 /** System V ABI, chapter 4: the file header and a section header, of 32 bits. */

@@ -2,8 +2,8 @@
 import { posix } from "node:path";
 import { parse } from "@babel/parser";
 import { isClass, isIdentifier, type Node, traverseFast } from "@babel/types";
-import { readModule } from "../../system/text-file";
-import { NATIVE, withoutNatives } from "./native-syntax";
+import { readModule } from "../../system/text-file.ts";
+import { NATIVE, withoutNatives } from "./native-syntax.ts";
 
 interface Import {
 	/** Of the imported module. */
@@ -58,9 +58,13 @@ function overridesOf(node: Node): string[] {
 	return keys.flatMap((key) => (isIdentifier(key) ? key.name : (stringOf(key) ?? [])));
 }
 
-/** As `fxFindModule` of the SDK: a relative specifier begins at the importer's name, and not at its file. */
-function nameOf(specifier: string, importer: string): string {
-	const name = specifier.replace(/^moddable:|\.m?js$/g, "");
+/**
+ * As `fxFindModule` of the SDK: a relative specifier begins at the importer's name, and not at its file.
+ * @param isTyped true if the importer is TypeScript, in which tsc rewrites a relative `.ts` to `.js`
+ */
+function nameOf(specifier: string, importer: string, isTyped: boolean): string {
+	const compiled = isTyped ? specifier.replace(/^(\..*)\.ts$/, "$1.js") : specifier;
+	const name = compiled.replace(/^moddable:|\.m?js$/g, "");
 	return name.startsWith(".") ? posix.join(importer, "..", name) : name;
 }
 
@@ -83,7 +87,7 @@ export function importsOf(importer: string, text: string, isTyped = false): Impo
 		found.words.add(string);
 		const list = specifiers.has(node) ? found.certain : found.possible;
 		list.push({
-			name: nameOf(string, importer),
+			name: nameOf(string, importer, isTyped),
 			start: node.start ?? 0,
 			end: node.end ?? 0,
 			taken: specifiers.get(node),

@@ -4,8 +4,8 @@
  */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { home } from "../../paths";
-import { findUnchecked, SECOND_SDK } from "./release";
+import { home } from "../../paths.ts";
+import { findUnchecked, SECOND_SDK } from "./release.ts";
 
 /** By variable: a file that proves the installation, and the folders to try, below that of xs-dev. */
 const KITS = Object.freeze({

@@ -1,8 +1,8 @@
 /** The SDK reads no byte order mark in a module in JSON, and does not tell the compiler of TypeScript about such a module. */
 import { mkdirSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { readModule } from "../../system/text-file";
-import { type Contents, isBalsas } from "./manifest";
+import { readModule } from "../../system/text-file.ts";
+import { type Contents, isBalsas } from "./manifest.ts";
 
 /**
  * @param folder for copies without the mark, and for declarations

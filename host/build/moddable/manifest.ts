@@ -4,10 +4,10 @@
  */
 import { existsSync, readdirSync, realpathSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
-import { Refusal } from "../../../platform/node/refusal";
-import { ROOT } from "../../paths";
-import { manifestFields } from "../manifest-file";
-import type { Creation } from "../toolchain/memory";
+import { Refusal } from "../../../platform/node/refusal.ts";
+import { ROOT } from "../../paths.ts";
+import { manifestFields } from "../manifest-file.ts";
+import type { Creation } from "../toolchain/memory.ts";
 
 /** A project includes one of these. */
 export const PROFILE_MANIFESTS = Object.freeze({

@@ -4,7 +4,7 @@
  */
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { manifestFields } from "../manifest-file";
+import { manifestFields } from "../manifest-file.ts";
 
 type Modules = Readonly<Record<string, string | readonly string[]>>;
 

@@ -4,11 +4,11 @@
  */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { BUILD, ROOT } from "../../paths";
-import type { BoardProfile } from "../board-options";
-import { configure } from "./build";
-import { chipOf } from "./chips";
-import { type Extra, settingsOf } from "./extras";
+import { BUILD, ROOT } from "../../paths.ts";
+import type { BoardProfile } from "../board-options.ts";
+import { configure } from "./build.ts";
+import { chipOf } from "./chips.ts";
+import { type Extra, settingsOf } from "./extras.ts";
 
 const FILE = "sdkconfig.defaults";
 const OWN = join(ROOT, "platform/moddable/sdkconfig", FILE);

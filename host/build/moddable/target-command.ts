@@ -1,7 +1,7 @@
 /** The part of the command line that names a board and a variant of the firmware. */
 import { Argument, type Command, InvalidArgumentError, Option } from "commander";
-import { npmCommand } from "../../terminal/npm-command";
-import { boardProfileOption } from "../board-options";
+import { npmCommand } from "../../terminal/npm-command.ts";
+import { boardProfileOption } from "../board-options.ts";
 
 /** The last word of a target becomes the name of a folder that is replaced. */
 export function checkTarget(target: string): string {

@@ -2,9 +2,9 @@
 import { spawnSync } from "node:child_process";
 import { existsSync, realpathSync } from "node:fs";
 import { delimiter, join } from "node:path";
-import { BuildFailed, environmentOf, notBuilt, toolsOf } from "./build";
-import { findEspIdf, findSdk, whereSought } from "./installed";
-import { INSTALL_IDF, INSTALL_SDK } from "./release";
+import { BuildFailed, environmentOf, notBuilt, toolsOf } from "./build.ts";
+import { findEspIdf, findSdk, whereSought } from "./installed.ts";
+import { INSTALL_IDF, INSTALL_SDK } from "./release.ts";
 
 /** For flashing, unless $ESPTOOL_BAUD names another rate. It is the default of ESP-IDF, and four times that of esptool. */
 export const FLASH_BAUD = "460800";

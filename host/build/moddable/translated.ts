@@ -7,14 +7,14 @@
 import { copyFileSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { build, type Plugin } from "esbuild";
-import { ROOT } from "../../paths";
-import { readModule } from "../../system/text-file";
-import { type Natives, translateToNatives } from "../natives/natives";
-import { bundle, type NativeModule, nativeModules } from "../toolchain/bundle";
-import { assignFields } from "../toolchain/fields";
-import { shareNames } from "../toolchain/names";
-import { type Imports, importsOf, nativesOf } from "./imports";
-import { type Contents, isBalsas } from "./manifest";
+import { ROOT } from "../../paths.ts";
+import { readModule } from "../../system/text-file.ts";
+import { type Natives, translateToNatives } from "../natives/natives.ts";
+import { bundle, type NativeModule, nativeModules } from "../toolchain/bundle.ts";
+import { assignFields } from "../toolchain/fields.ts";
+import { shareNames } from "../toolchain/names.ts";
+import { type Imports, importsOf, nativesOf } from "./imports.ts";
+import { type Contents, isBalsas } from "./manifest.ts";
 
 const RUNTIME = join(ROOT, "platform/moddable/translated");
 /** The files whose classes no user of the module "balsa" sees, and which get no object of the SDK. */

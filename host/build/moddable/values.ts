@@ -1,7 +1,7 @@
 /** The values that a build gives to the module mc/config, on the command line or in a manifest. */
 import { basename } from "node:path";
-import { BuildFailed } from "./build";
-import { partsOf } from "./manifest";
+import { BuildFailed } from "./build.ts";
+import { partsOf } from "./manifest.ts";
 
 /** An image that held its cluster would format an erased board as the same member again, which could then vote twice. */
 const OF_CLUSTER = ["cluster", "members", "node", "key"];

@@ -1,6 +1,6 @@
 /** The code of one function while it is written, with its registers. platform/moddable/translated/code.h has the format. */
 import type { Node } from "@babel/types";
-import type { Guess, Owners } from "./classes";
+import type { Guess, Owners } from "./classes.ts";
 
 /** Thrown for a function that stays with the engine's interpreter. */
 export class Untranslatable extends Error {}

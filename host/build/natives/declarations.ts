@@ -1,11 +1,11 @@
 /** Finds the functions of a bundle that a native can replace: those of its top level, and the methods of its classes. */
 import type * as t from "@babel/types";
 import { getBindingIdentifiers, isIdentifier, traverseFast } from "@babel/types";
-import type { Bundle } from "../toolchain/bundle";
-import { assignedNames, classesOf, programOf } from "../toolchain/source";
-import { type Class, describeClasses } from "./classes";
-import { Meaning } from "./meaning";
-import { PROBE, SELF_TEST_CODE } from "./self-test";
+import type { Bundle } from "../toolchain/bundle.ts";
+import { assignedNames, classesOf, programOf } from "../toolchain/source.ts";
+import { type Class, describeClasses } from "./classes.ts";
+import { Meaning } from "./meaning.ts";
+import { PROBE, SELF_TEST_CODE } from "./self-test.ts";
 
 export interface Declaration {
 	/** "FILE NAME" */

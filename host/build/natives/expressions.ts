@@ -12,10 +12,10 @@ import {
 	small,
 	UNDEFINED,
 	Untranslatable,
-} from "./body";
-import { type Guess, isMember, type Member } from "./classes";
-import { asConditional, groupedRight, isComparison, numberOf } from "./forms";
-import { operatorFor } from "./operators";
+} from "./body.ts";
+import { type Guess, isMember, type Member } from "./classes.ts";
+import { asConditional, groupedRight, isComparison, numberOf } from "./forms.ts";
+import { operatorFor } from "./operators.ts";
 
 type Call = t.CallExpression | t.OptionalCallExpression;
 

@@ -3,11 +3,11 @@
  * which the image has anyway. No other property has the new name, so each object behaves as before.
  */
 import { getBindingIdentifiers, isIdentifier, type Node, traverseFast } from "@babel/types";
-import type { Bundle } from "../toolchain/bundle";
-import { propertyOf } from "../toolchain/names";
-import { namesInUse, ownKeyOf, privacyIn } from "../toolchain/private";
-import { classesOf, type Edit } from "../toolchain/source";
-import type { Declarations } from "./declarations";
+import type { Bundle } from "../toolchain/bundle.ts";
+import { propertyOf } from "../toolchain/names.ts";
+import { namesInUse, ownKeyOf, privacyIn } from "../toolchain/private.ts";
+import { classesOf, type Edit } from "../toolchain/source.ts";
+import type { Declarations } from "./declarations.ts";
 
 /** These files read and write JSON, whose names no source needs to have. */
 const WITH_JSON = /^application\/(alerts|page)\//;

@@ -8,7 +8,7 @@
  */
 import type * as t from "@babel/types";
 import { getBindingIdentifiers, isClass, isFunction, isIdentifier, isReferenced, traverse } from "@babel/types";
-import { isMember } from "./classes";
+import { isMember } from "./classes.ts";
 
 /** A node and the nodes around it, from the inside. */
 type Path = readonly [node: t.Node, parent: t.Node, ...outer: t.Node[]];

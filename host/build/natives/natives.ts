@@ -6,18 +6,18 @@
  * as it must in the SDK's linker, which has no natives.
  */
 import { isValidIdentifier, type Node } from "@babel/types";
-import type { Bundle } from "../toolchain/bundle";
-import { apply } from "../toolchain/source";
-import { bytesOf, type Part, type Program, sizeOf, Untranslatable } from "./body";
-import { type Class, type Guess, type Owners, ownersIn } from "./classes";
-import { type Declaration, type Declarations, findDeclarations } from "./declarations";
-import { borrowNames } from "./hidden-fields";
-import { OPERATORS } from "./operators";
-import { numberFields } from "./private-fields";
-import { findInnerMethods, findPrivateMethods, type PrivateMethods, withoutNames } from "./private-methods";
-import { findReached } from "./reach";
-import { PROBE_DECLARATION, SELF_TEST, SELF_TEST_CODE } from "./self-test";
-import { translateFunction } from "./statements";
+import type { Bundle } from "../toolchain/bundle.ts";
+import { apply } from "../toolchain/source.ts";
+import { bytesOf, type Part, type Program, sizeOf, Untranslatable } from "./body.ts";
+import { type Class, type Guess, type Owners, ownersIn } from "./classes.ts";
+import { type Declaration, type Declarations, findDeclarations } from "./declarations.ts";
+import { borrowNames } from "./hidden-fields.ts";
+import { OPERATORS } from "./operators.ts";
+import { numberFields } from "./private-fields.ts";
+import { findInnerMethods, findPrivateMethods, type PrivateMethods, withoutNames } from "./private-methods.ts";
+import { findReached } from "./reach.ts";
+import { PROBE_DECLARATION, SELF_TEST, SELF_TEST_CODE } from "./self-test.ts";
+import { translateFunction } from "./statements.ts";
 
 export interface Natives {
 	/** @returns the whole bundle, with the same lines, and `c`, both without the names that only Balsa itself needs */

@@ -3,11 +3,11 @@
  * in the object, which no other field of that object has.
  */
 import { isIdentifier, type Node, traverseFast } from "@babel/types";
-import type { Bundle } from "../toolchain/bundle";
-import { propertyOf } from "../toolchain/names";
-import { namesInUse, ownKeyOf, privacyIn } from "../toolchain/private";
-import type { Edit } from "../toolchain/source";
-import type { Declarations } from "./declarations";
+import type { Bundle } from "../toolchain/bundle.ts";
+import { propertyOf } from "../toolchain/names.ts";
+import { namesInUse, ownKeyOf, privacyIn } from "../toolchain/private.ts";
+import type { Edit } from "../toolchain/source.ts";
+import type { Declarations } from "./declarations.ts";
 
 /**
  * @param foreign the names that other modules may use

@@ -6,12 +6,12 @@
  */
 import type * as t from "@babel/types";
 import { isIdentifier, traverseFast } from "@babel/types";
-import type { Bundle } from "../toolchain/bundle";
-import { propertyOf } from "../toolchain/names";
-import { namesInUse, ownKeyOf, privacyIn } from "../toolchain/private";
-import { apply, type Edit } from "../toolchain/source";
-import { pathOf } from "./classes";
-import type { Declaration, Declarations } from "./declarations";
+import type { Bundle } from "../toolchain/bundle.ts";
+import { propertyOf } from "../toolchain/names.ts";
+import { namesInUse, ownKeyOf, privacyIn } from "../toolchain/private.ts";
+import { apply, type Edit } from "../toolchain/source.ts";
+import { pathOf } from "./classes.ts";
+import type { Declaration, Declarations } from "./declarations.ts";
 
 /** The call of a method, or the read of a getter. */
 type Use = t.CallExpression | t.MemberExpression;

@@ -6,9 +6,9 @@
  */
 import type * as t from "@babel/types";
 import { isIdentifier, traverseFast } from "@babel/types";
-import { OF_ENGINE } from "../toolchain/private";
-import { isMember } from "./classes";
-import { type Declaration, hasThis } from "./declarations";
+import { OF_ENGINE } from "../toolchain/private.ts";
+import { isMember } from "./classes.ts";
+import { type Declaration, hasThis } from "./declarations.ts";
 
 /** @returns the functions of namespaces. Other modules copy them before natives replace them, so their JavaScript runs too */
 function handedOutBy(program: t.Program): Set<string> {

@@ -1,11 +1,11 @@
 /** Translates a function, statement by statement. */
 import type * as t from "@babel/types";
 import { getBindingIdentifiers, isBooleanLiteral, isIdentifier } from "@babel/types";
-import { assignedNames } from "../toolchain/source";
-import { Body, Label, type Part, type Program, UNDEFINED } from "./body";
-import { guessIn } from "./classes";
-import { Expressions, refuse } from "./expressions";
-import { asConditional } from "./forms";
+import { assignedNames } from "../toolchain/source.ts";
+import { Body, Label, type Part, type Program, UNDEFINED } from "./body.ts";
+import { guessIn } from "./classes.ts";
+import { Expressions, refuse } from "./expressions.ts";
+import { asConditional } from "./forms.ts";
 
 /** Where `break` and `continue` go. */
 interface Exits {
@@ -44,7 +44,7 @@ class Statements {
 			() => {
 				for (const [i, node] of plain.entries()) {
 					this.bind(node, (register) => register);
-					if (node !== params[i]) this.declare(params[i], node);
+					if (node !== params[i]) this.declareVariable(params[i], node);
 				}
 				this.statement(block, {});
 				if (block.body.at(-1)?.type !== "ReturnStatement") this.body.emit("RETURN", UNDEFINED);
@@ -66,7 +66,7 @@ class Statements {
 		variable.isDeclared = true;
 	}
 
-	private declare(id: t.Node, init?: t.Node | null): void {
+	private declareVariable(id: t.Node, init?: t.Node | null): void {
 		const { body, expressions } = this;
 		if (id.type === "ObjectPattern" && id.properties.length > 0 && init) {
 			const object = expressions.object(init, [id]);
@@ -84,7 +84,7 @@ class Statements {
 		const { top } = body;
 		if (node.type === "BlockStatement") body.scope(declaredBy(node.body), () => this.all(node.body, exits));
 		else if (node.type === "VariableDeclaration" && node.kind !== "var")
-			for (const { id, init } of node.declarations) this.declare(id, init);
+			for (const { id, init } of node.declarations) this.declareVariable(id, init);
 		else if (node.type === "ExpressionStatement") this.effect(node.expression);
 		else if (node.type === "IfStatement") this.if(node, exits);
 		else if (node.type === "ForStatement" || node.type === "WhileStatement" || node.type === "DoWhileStatement")

@@ -3,10 +3,10 @@ import { existsSync, readFileSync } from "node:fs";
 import { SourceMap, type SourceMapPayload } from "node:module";
 import { basename, join, relative, resolve } from "node:path";
 import { build, type Plugin, transform } from "esbuild";
-import { ROOT } from "../../paths";
-import { inlineFormulas } from "./formulas";
-import { assignsFields } from "./plain-fields";
-import { inlineConstants, openCalls } from "./rewrite";
+import { ROOT } from "../../paths.ts";
+import { inlineFormulas } from "./formulas.ts";
+import { assignsFields } from "./plain-fields.ts";
+import { inlineConstants, openCalls } from "./rewrite.ts";
 
 /** A JavaScript module whose functions are written in C; it is not bundled. */
 export interface NativeModule {

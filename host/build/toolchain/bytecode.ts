@@ -1,12 +1,12 @@
 /** Compiles a bundle and its native modules to bytecode, with platform/qemu/compiler. */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
-import { BUILD, ROOT } from "../../paths";
-import { must } from "../../system/process";
-import type { Bundle, NativeModule } from "./bundle";
-import { bytecodeCompilerObjects, HOST_COMPILER, type Report } from "./engine";
-import { linesTable, readLines } from "./lines";
-import { linkTool } from "./objects";
+import { BUILD, ROOT } from "../../paths.ts";
+import { must } from "../../system/process.ts";
+import type { Bundle, NativeModule } from "./bundle.ts";
+import { bytecodeCompilerObjects, HOST_COMPILER, type Report } from "./engine.ts";
+import { linesTable, readLines } from "./lines.ts";
+import { linkTool } from "./objects.ts";
 
 /** The module that platform/qemu/engine/run.c starts. The name "main" stays free for a user's program. */
 const FIRST = "$main";

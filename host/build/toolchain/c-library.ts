@@ -1,7 +1,7 @@
 /** Chooses the C library of the emulated board. Balsa's figures are measured with newlib, which Debian after 13 lacks. */
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
-import { QEMU } from "../../paths";
+import { QEMU } from "../../paths.ts";
 
 interface CLibrary {
 	readonly flags: readonly string[];

@@ -1,9 +1,9 @@
 /** Lists what is compiled for the board, for the host and for the bytecode compiler, and with which options. */
 import { join } from "node:path";
-import { BUILD, LWIP, MBEDTLS, NATIVE, QEMU, ROOT, XS } from "../../paths";
-import type { EngineMemory } from "./memory";
-import { compileObjects, type Source } from "./objects";
-import type { Processor } from "./processors";
+import { BUILD, LWIP, MBEDTLS, NATIVE, QEMU, ROOT, XS } from "../../paths.ts";
+import type { EngineMemory } from "./memory.ts";
+import { compileObjects, type Source } from "./objects.ts";
+import type { Processor } from "./processors.ts";
 
 export const HOST_COMPILER = "gcc";
 

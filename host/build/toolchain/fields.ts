@@ -13,9 +13,9 @@
  */
 import type * as t from "@babel/types";
 import { getBindingIdentifiers, isClass, isFunction, isIdentifier, traverseFast } from "@babel/types";
-import { propertyOf } from "./names";
-import { ownKeyOf } from "./private";
-import { apply, classesOf, type Edit, programOf } from "./source";
+import { propertyOf } from "./names.ts";
+import { ownKeyOf } from "./private.ts";
+import { apply, classesOf, type Edit, programOf } from "./source.ts";
 
 interface Parts {
 	readonly fields: readonly t.ClassProperty[];

@@ -17,7 +17,7 @@ import {
 	traverse,
 	traverseFast,
 } from "@babel/types";
-import { apply, assignedNames, type Edit, programOf } from "./source";
+import { apply, assignedNames, type Edit, programOf } from "./source.ts";
 
 interface Formula {
 	readonly parameters: readonly string[];

@@ -1,5 +1,5 @@
 /** Maps a position in the bytecode to a line of TypeScript, as a table of C. */
-import type { Bundle } from "./bundle";
+import type { Bundle } from "./bundle.ts";
 
 /** Upper bounds of the table's fields (platform/qemu/engine/image.h). */
 const OFFSET_END = 1 << 24;

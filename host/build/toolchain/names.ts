@@ -12,7 +12,7 @@ import {
 	isValidIdentifier,
 	traverseFast,
 } from "@babel/types";
-import { apply, type Edit, programOf } from "./source";
+import { apply, type Edit, programOf } from "./source.ts";
 
 interface Names {
 	/** Of properties, imports and exports. */

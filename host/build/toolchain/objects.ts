@@ -3,8 +3,8 @@ import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, statSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { basename, join } from "node:path";
-import { BUILD, ROOT } from "../../paths";
-import { must } from "../../system/process";
+import { BUILD, ROOT } from "../../paths.ts";
+import { must } from "../../system/process.ts";
 
 export interface Source {
 	path: string;

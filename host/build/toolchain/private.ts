@@ -2,9 +2,9 @@
 import { existsSync, readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { type Identifier, isIdentifier, type Node, type Program, traverseFast } from "@babel/types";
-import { ROOT } from "../../paths";
-import type { Bundle } from "./bundle";
-import { propertyOf } from "./names";
+import { ROOT } from "../../paths.ts";
+import type { Bundle } from "./bundle.ts";
+import { propertyOf } from "./names.ts";
 
 /** @returns a function that says whether a member is declared with one of these modifiers */
 export function privacyIn({ origin }: Bundle, modifiers = "private"): (member: Node) => boolean {

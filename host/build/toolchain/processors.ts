@@ -1,7 +1,7 @@
 /** The processors that QEMU emulates for us: how to compile and link for each, and how to run an image on it. */
 import { join } from "node:path";
-import { LWIP, QEMU } from "../../paths";
-import { cLibrary } from "./c-library";
+import { LWIP, QEMU } from "../../paths.ts";
+import { cLibrary } from "./c-library.ts";
 
 export interface Machine {
 	readonly elf: string;

@@ -20,7 +20,7 @@ import {
 	type VariableDeclaration,
 } from "@babel/types";
 import { transform } from "esbuild";
-import { apply, assignedNames, type Edit, programOf } from "./source";
+import { apply, assignedNames, type Edit, programOf } from "./source.ts";
 
 /** The function `assert` of core/assert.ts; in a bundle its name may have a number at its end. */
 const ASSERT = /^assert\d*$/;

@@ -3,10 +3,10 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { type Command, Option } from "commander";
-import { checkModules } from "../../build/esp32/check";
-import { buildImage, type Image } from "../../build/esp32/firmware";
-import { layoutOf, prepare } from "../../build/esp32/prepare";
-import { mcconfigLine } from "../../build/moddable/sdkconfig";
+import { checkModules } from "../../build/esp32/check.ts";
+import { buildImage, type Image } from "../../build/esp32/firmware.ts";
+import { layoutOf, prepare } from "../../build/esp32/prepare.ts";
+import { mcconfigLine } from "../../build/moddable/sdkconfig.ts";
 import {
 	checkTarget,
 	flashOption,
@@ -14,16 +14,16 @@ import {
 	isValue,
 	TARGET_HELP,
 	valuesArgument,
-} from "../../build/moddable/target-command";
-import { buildTools, FLASH_BAUD, flashTools, shellPrefix } from "../../build/moddable/tools";
-import { checkValues } from "../../build/moddable/values";
-import { targetIn } from "../../build/project";
-import { readJson } from "../../system/text-file";
-import { refused, usage } from "../../terminal/exit";
-import { example, quoted } from "../../terminal/help";
-import type { Output } from "../../terminal/output";
-import { flashBoard } from "./esptool";
-import { addMemoryCommand } from "./memory-command";
+} from "../../build/moddable/target-command.ts";
+import { buildTools, FLASH_BAUD, flashTools, shellPrefix } from "../../build/moddable/tools.ts";
+import { checkValues } from "../../build/moddable/values.ts";
+import { targetIn } from "../../build/project.ts";
+import { readJson } from "../../system/text-file.ts";
+import { refused, usage } from "../../terminal/exit.ts";
+import { example, quoted } from "../../terminal/help.ts";
+import type { Output } from "../../terminal/output.ts";
+import { flashBoard } from "./esptool.ts";
+import { addMemoryCommand } from "./memory-command.ts";
 
 /** In the project. Each build replaces it. */
 const FOLDER = "build/image";

@@ -3,12 +3,12 @@ import { spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { readLimited } from "../../../platform/node/files/limited-file";
-import { FIRMWARE_BYTES_MAX } from "../../admin/update/image";
-import type { Image } from "../../build/esp32/firmware";
-import { journalPlace, TABLE_BYTES } from "../../build/moddable/partition-table";
-import { FLASH_BAUD } from "../../build/moddable/tools";
-import { refused } from "../../terminal/exit";
+import { readLimited } from "../../../platform/node/files/limited-file.ts";
+import { FIRMWARE_BYTES_MAX } from "../../admin/update/image.ts";
+import type { Image } from "../../build/esp32/firmware.ts";
+import { journalPlace, TABLE_BYTES } from "../../build/moddable/partition-table.ts";
+import { FLASH_BAUD } from "../../build/moddable/tools.ts";
+import { refused } from "../../terminal/exit.ts";
 
 const TABLE_FILE = "partition-table.bin";
 const BOOT_FILE = "bootloader.bin";

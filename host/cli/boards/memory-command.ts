@@ -1,12 +1,12 @@
 /** The command esp32 memory: says whether the program of the project in the current folder fits its chip. */
 import { resolve } from "node:path";
 import type { Command } from "commander";
-import type { Memory } from "../../build/chip/memory";
-import { setUpBoards } from "../../build/emulated/set-up";
-import { partsOf } from "../../build/moddable/manifest";
-import { example } from "../../terminal/help";
-import type { Output } from "../../terminal/output";
-import { integer } from "../../terminal/parse";
+import type { Memory } from "../../build/chip/memory.ts";
+import { setUpBoards } from "../../build/emulated/set-up.ts";
+import { partsOf } from "../../build/moddable/manifest.ts";
+import { example } from "../../terminal/help.ts";
+import type { Output } from "../../terminal/output.ts";
+import { integer } from "../../terminal/parse.ts";
 
 const MINUTES_MAX = 3 * 24 * 60;
 
@@ -36,7 +36,7 @@ async function measure({ json, minutes }: { json?: boolean; minutes: number }, o
 	setUpBoards(process.stderr);
 	output.error(`building the image, and running it for ${minutes} simulated minutes`);
 	// The parser and the bundler are optional dependencies.
-	const { measureMemory } = await import("../../build/chip/memory");
+	const { measureMemory } = await import("../../build/chip/memory.ts");
 	const report = (line: string) => /^(compiled|simulated)/.test(line) && output.error(line);
 	const { output: _, stackWarning, ...memory } = await measureMemory(manifest, { minutes, report });
 	output.out(`${json ? JSON.stringify(memory) : linesOf(memory).join("\n")}\n`);

@@ -3,19 +3,19 @@
  * (docs/internals/design.md#a-window-of-writes).
  */
 import type { Command } from "commander";
-import { WINDOW } from "../../../core/command";
-import { DONE, KEY_NOT_FOUND, OUTCOME_UNKNOWN, reasonName } from "../../../core/reasons";
-import { refusal } from "../../../platform/node/client/answers";
-import type { Answer, BalsaClient } from "../../../platform/node/client/client";
-import { STDIN } from "../../../platform/node/files/limited-file";
-import { failureOf, usage } from "../../terminal/exit";
-import { example } from "../../terminal/help";
-import type { Input } from "../../terminal/input";
-import { line } from "../../terminal/key-output";
-import type { Output } from "../../terminal/output";
-import { addKeyOptions, type KeyOptions } from "./key-input";
-import { parseWrites, type WriteLine } from "./transaction-text";
-import { writeOnce } from "./writes";
+import { WINDOW } from "../../../core/command.ts";
+import { DONE, KEY_NOT_FOUND, OUTCOME_UNKNOWN, reasonName } from "../../../core/reasons.ts";
+import { refusal } from "../../../platform/node/client/answers.ts";
+import type { Answer, BalsaClient } from "../../../platform/node/client/client.ts";
+import { STDIN } from "../../../platform/node/files/limited-file.ts";
+import { failureOf, usage } from "../../terminal/exit.ts";
+import { example } from "../../terminal/help.ts";
+import type { Input } from "../../terminal/input.ts";
+import { line } from "../../terminal/key-output.ts";
+import type { Output } from "../../terminal/output.ts";
+import { addKeyOptions, type KeyOptions } from "./key-input.ts";
+import { parseWrites, type WriteLine } from "./transaction-text.ts";
+import { writeOnce } from "./writes.ts";
 
 /** The whole text is checked before its first write. Only its bytes are kept, and each line is read again to be sent. */
 const TEXT_BYTES_MAX = 64 * 1024 * 1024;

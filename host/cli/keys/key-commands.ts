@@ -1,9 +1,9 @@
 /** The commands put, delete and cas. */
 import type { Command } from "commander";
-import { example } from "../../terminal/help";
-import type { Input } from "../../terminal/input";
-import { printDeleted, printWrite } from "../../terminal/key-output";
-import type { Output } from "../../terminal/output";
+import { example } from "../../terminal/help.ts";
+import type { Input } from "../../terminal/input.ts";
+import { printDeleted, printWrite } from "../../terminal/key-output.ts";
+import type { Output } from "../../terminal/output.ts";
 import {
 	addBoundsOptions,
 	addKeyOptions,
@@ -14,9 +14,9 @@ import {
 	positive,
 	revision,
 	valueFrom,
-} from "./key-input";
-import { checkReserved, checkSparesUsers } from "./reserved";
-import { writeOnce } from "./writes";
+} from "./key-input.ts";
+import { checkReserved, checkSparesUsers } from "./reserved.ts";
+import { writeOnce } from "./writes.ts";
 
 const STDIN_HELP = `
 Without a value, or with -, the value is what stdin has, byte for byte (a line end at its end too).

@@ -1,15 +1,15 @@
 /** Keys, values and ranges on the command line, and the options of all commands that take them. */
 
 import { type Command, Option } from "commander";
-import { TIMEOUT_MS } from "../../../core/client/timing";
-import { VALUE_TOO_LARGE } from "../../../core/reasons";
-import { nextKey, withPrefix } from "../../../platform/node/client/data";
-import { STDIN } from "../../../platform/node/files/limited-file";
-import { addConnectionOptions, type ConnectionOptions } from "../../connect/connection";
-import { failureOf, usage } from "../../terminal/exit";
-import type { Input } from "../../terminal/input";
-import type { PrintOptions } from "../../terminal/key-output";
-import { bytesOf, integer } from "../../terminal/parse";
+import { TIMEOUT_MS } from "../../../core/client/timing.ts";
+import { VALUE_TOO_LARGE } from "../../../core/reasons.ts";
+import { nextKey, withPrefix } from "../../../platform/node/client/data.ts";
+import { STDIN } from "../../../platform/node/files/limited-file.ts";
+import { addConnectionOptions, type ConnectionOptions } from "../../connect/connection.ts";
+import { failureOf, usage } from "../../terminal/exit.ts";
+import type { Input } from "../../terminal/input.ts";
+import type { PrintOptions } from "../../terminal/key-output.ts";
+import { bytesOf, integer } from "../../terminal/parse.ts";
 
 export interface KeyOptions extends ConnectionOptions, PrintOptions {}
 

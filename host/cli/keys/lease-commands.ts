@@ -1,15 +1,15 @@
 /** The commands of leases. */
 import type { Command } from "commander";
-import { TIMEOUT_MS } from "../../../core/client/timing";
-import { DONE, LEASE_NOT_FOUND } from "../../../core/reasons";
-import type { BalsaClient } from "../../../platform/node/client/client";
-import { addConnectionOptions, type JsonOptions, withClient } from "../../connect/connection";
-import { example } from "../../terminal/help";
-import { check, printDeleted } from "../../terminal/key-output";
-import { logOf, type Output } from "../../terminal/output";
-import { hexOf, textOf } from "../../terminal/parse";
-import { type KeyOptions, positive } from "./key-input";
-import { writeOnce } from "./writes";
+import { TIMEOUT_MS } from "../../../core/client/timing.ts";
+import { DONE, LEASE_NOT_FOUND } from "../../../core/reasons.ts";
+import type { BalsaClient } from "../../../platform/node/client/client.ts";
+import { addConnectionOptions, type JsonOptions, withClient } from "../../connect/connection.ts";
+import { example } from "../../terminal/help.ts";
+import { check, printDeleted } from "../../terminal/key-output.ts";
+import { logOf, type Output } from "../../terminal/output.ts";
+import { hexOf, textOf } from "../../terminal/parse.ts";
+import { type KeyOptions, positive } from "./key-input.ts";
+import { writeOnce } from "./writes.ts";
 
 function addOptions(command: Command): Command {
 	return addConnectionOptions(command, TIMEOUT_MS).option("--json", "print the fields as JSON");

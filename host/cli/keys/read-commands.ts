@@ -1,15 +1,15 @@
 /** The commands get and range. */
 import { type Command, Option } from "commander";
-import { LINEARIZABLE, LOCAL } from "../../../core/client/node-calls";
-import { NO_LEADER, NOT_LEADER } from "../../../core/reasons";
-import type { Answer, BalsaClient } from "../../../platform/node/client/client";
-import { withClient } from "../../connect/connection";
-import type { Target } from "../../connect/target";
-import { failureOf, usage } from "../../terminal/exit";
-import { example } from "../../terminal/help";
-import { printCount, printRange, printValue } from "../../terminal/key-output";
-import type { Output } from "../../terminal/output";
-import { integer, memberId } from "../../terminal/parse";
+import { LINEARIZABLE, LOCAL } from "../../../core/client/node-calls.ts";
+import { NO_LEADER, NOT_LEADER } from "../../../core/reasons.ts";
+import type { Answer, BalsaClient } from "../../../platform/node/client/client.ts";
+import { withClient } from "../../connect/connection.ts";
+import type { Target } from "../../connect/target.ts";
+import { failureOf, usage } from "../../terminal/exit.ts";
+import { example } from "../../terminal/help.ts";
+import { printCount, printRange, printValue } from "../../terminal/key-output.ts";
+import type { Output } from "../../terminal/output.ts";
+import { integer, memberId } from "../../terminal/parse.ts";
 import {
 	addBoundsOptions,
 	addKeyOptions,
@@ -20,8 +20,8 @@ import {
 	key,
 	positive,
 	revision,
-} from "./key-input";
-import { checkReserved, hidesValues, RESERVED } from "./reserved";
+} from "./key-input.ts";
+import { checkReserved, hidesValues, RESERVED } from "./reserved.ts";
 
 /** What to read of a range, and of which revision. */
 interface ReadOptions extends KeyOptions {

@@ -1,10 +1,10 @@
 /** Commands whose keys meet those that a cluster with a key reserves for its users (core/user-keys.ts). */
-import { BAD_REQUEST, FORBIDDEN, KEY_NOT_FOUND, LEVEL_NOT_SPOKEN } from "../../../core/reasons";
-import { isUserKey, isUsersEnd, USERS_BEGIN, USERS_END } from "../../../core/user-keys";
-import type { Answer, BalsaClient } from "../../../platform/node/client/client";
-import { NO_END } from "../../../platform/node/client/data";
-import { isRecord, isUser } from "../../admin/backup/users";
-import { failureOf } from "../../terminal/exit";
+import { BAD_REQUEST, FORBIDDEN, KEY_NOT_FOUND, LEVEL_NOT_SPOKEN } from "../../../core/reasons.ts";
+import { isUserKey, isUsersEnd, USERS_BEGIN, USERS_END } from "../../../core/user-keys.ts";
+import type { Answer, BalsaClient } from "../../../platform/node/client/client.ts";
+import { NO_END } from "../../../platform/node/client/data.ts";
+import { isRecord, isUser } from "../../admin/backup/users.ts";
+import { failureOf } from "../../terminal/exit.ts";
 
 export const RESERVED =
 	"a cluster with a key reserves the keys of four bytes that begin with 00 75 for its users. `balsa range --hex 0075 0075ffff00` prints what they hold (docs/security.md)";

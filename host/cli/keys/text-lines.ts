@@ -1,8 +1,8 @@
 /** The lines of a text in UTF-8, with LF or CR LF. */
-import { REQUEST_TOO_LARGE } from "../../../core/reasons";
-import { isText } from "../../../platform/node/files/utf8";
-import { failureOf, usage } from "../../terminal/exit";
-import { Line } from "./transaction-line";
+import { REQUEST_TOO_LARGE } from "../../../core/reasons.ts";
+import { isText } from "../../../platform/node/files/utf8.ts";
+import { failureOf, usage } from "../../terminal/exit.ts";
+import { Line } from "./transaction-line.ts";
 
 /** So much is decoded at once: the text of a whole batch would take several times its bytes. */
 const PART_BYTES = 65_536;

@@ -1,19 +1,19 @@
 /** The commands txn and compact. */
 
 import type { Command } from "commander";
-import { TIMEOUT_MS } from "../../../core/client/timing";
-import { BAD_REQUEST, COMPACTED, CONFLICT, REQUEST_TOO_LARGE } from "../../../core/reasons";
-import { STDIN } from "../../../platform/node/files/limited-file";
-import { addConnectionOptions } from "../../connect/connection";
-import { failureOf, usage } from "../../terminal/exit";
-import { example } from "../../terminal/help";
-import type { Input } from "../../terminal/input";
-import { check, printTransaction } from "../../terminal/key-output";
-import type { Output } from "../../terminal/output";
-import { addKeyOptions, type KeyOptions, positive } from "./key-input";
-import { checkSparesUsers } from "./reserved";
-import { parseTransaction } from "./transaction-text";
-import { writeOnce } from "./writes";
+import { TIMEOUT_MS } from "../../../core/client/timing.ts";
+import { BAD_REQUEST, COMPACTED, CONFLICT, REQUEST_TOO_LARGE } from "../../../core/reasons.ts";
+import { STDIN } from "../../../platform/node/files/limited-file.ts";
+import { addConnectionOptions } from "../../connect/connection.ts";
+import { failureOf, usage } from "../../terminal/exit.ts";
+import { example } from "../../terminal/help.ts";
+import type { Input } from "../../terminal/input.ts";
+import { check, printTransaction } from "../../terminal/key-output.ts";
+import type { Output } from "../../terminal/output.ts";
+import { addKeyOptions, type KeyOptions, positive } from "./key-input.ts";
+import { checkSparesUsers } from "./reserved.ts";
+import { parseTransaction } from "./transaction-text.ts";
+import { writeOnce } from "./writes.ts";
 
 /** A request has at most 1,280 bytes, and no byte of it takes more than four characters. */
 const TEXT_BYTES_MAX = 65_536;

@@ -1,7 +1,7 @@
 /** The words of one line of `balsa txn` or `balsa batch`. */
-import { usage } from "../../terminal/exit";
-import { bytesOf } from "../../terminal/parse";
-import { revision } from "./key-input";
+import { usage } from "../../terminal/exit.ts";
+import { bytesOf } from "../../terminal/parse.ts";
+import { revision } from "./key-input.ts";
 
 export const QUOTED = `"(?:[^"\\\\]|\\\\.)*"|'[^']*'`;
 const EACH_QUOTED = new RegExp(QUOTED, "g");

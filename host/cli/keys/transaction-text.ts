@@ -11,11 +11,11 @@
  *
  * A word in double quotes has the escapes that `balsa range` prints, and one in single quotes has none.
  */
-import { withPrefix } from "../../../platform/node/client/data";
-import type { Comparison, Operation } from "../../../platform/node/client/transaction/command";
-import { positive } from "./key-input";
-import { linesOf } from "./text-lines";
-import { type Line, QUOTED } from "./transaction-line";
+import { withPrefix } from "../../../platform/node/client/data.ts";
+import type { Comparison, Operation } from "../../../platform/node/client/transaction/command.ts";
+import { positive } from "./key-input.ts";
+import { linesOf } from "./text-lines.ts";
+import { type Line, QUOTED } from "./transaction-line.ts";
 
 export interface TransactionText {
 	readonly comparisons: readonly Comparison[];

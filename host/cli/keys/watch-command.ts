@@ -1,15 +1,15 @@
 /** The command watch. */
 import type { Command } from "commander";
-import { COMPACTED, DONE, KEY_NOT_FOUND } from "../../../core/reasons";
-import { type WatchEvent, WatchFailure } from "../../../platform/node/client/client";
-import { NO_END } from "../../../platform/node/client/data";
-import { NO_PLACE } from "../../../platform/node/client/watch";
-import { withClient } from "../../connect/connection";
-import { type CommandFailure, failureOf } from "../../terminal/exit";
-import { example } from "../../terminal/help";
-import { check, escaped, field, line } from "../../terminal/key-output";
-import type { Output } from "../../terminal/output";
-import { hexOf } from "../../terminal/parse";
+import { COMPACTED, DONE, KEY_NOT_FOUND } from "../../../core/reasons.ts";
+import { type WatchEvent, WatchFailure } from "../../../platform/node/client/client.ts";
+import { NO_END } from "../../../platform/node/client/data.ts";
+import { NO_PLACE } from "../../../platform/node/client/watch.ts";
+import { withClient } from "../../connect/connection.ts";
+import { type CommandFailure, failureOf } from "../../terminal/exit.ts";
+import { example } from "../../terminal/help.ts";
+import { check, escaped, field, line } from "../../terminal/key-output.ts";
+import type { Output } from "../../terminal/output.ts";
+import { hexOf } from "../../terminal/parse.ts";
 import {
 	addBoundsOptions,
 	addKeyOptions,
@@ -18,7 +18,7 @@ import {
 	type KeyOptions,
 	key,
 	positive,
-} from "./key-input";
+} from "./key-input.ts";
 
 /** A board's history is short, so the command keeps this much for a reader that pauses. */
 const UNREAD_BYTES_MAX = 8 * 1024 * 1024;

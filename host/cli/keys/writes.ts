@@ -1,7 +1,7 @@
 /** Writes of a command that ends right after them. */
-import { DONE, isRefusal } from "../../../core/reasons";
-import type { Answer, BalsaClient } from "../../../platform/node/client/client";
-import { type ConnectionOptions, withClient } from "../../connect/connection";
+import { DONE, isRefusal } from "../../../core/reasons.ts";
+import type { Answer, BalsaClient } from "../../../platform/node/client/client.ts";
+import { type ConnectionOptions, withClient } from "../../connect/connection.ts";
 
 /** Closing the session only helps other clients, so the command does not wait long for it. */
 const CLOSE_TIMEOUT_MS = 1000;

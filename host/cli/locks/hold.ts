@@ -2,16 +2,16 @@
 import { constants } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Command } from "commander";
-import { RecipeFailure } from "../../../core/client/recipes/driver";
-import { LEAVE_MS, type LineOptions, type Ownership } from "../../../core/client/recipes/line";
-import { TIMEOUT_MS } from "../../../core/client/timing";
-import { DONE, reasonName } from "../../../core/reasons";
-import type { BalsaClient } from "../../../platform/node/client/client";
-import { addConnectionOptions, type ConnectionOptions, withClient } from "../../connect/connection";
-import { CommandFailure, failureOf, refused } from "../../terminal/exit";
-import { logOf, type Output } from "../../terminal/output";
-import { integer, milliseconds } from "../../terminal/parse";
-import { Job } from "./job";
+import { RecipeFailure } from "../../../core/client/recipes/driver.ts";
+import { LEAVE_MS, type LineOptions, type Ownership } from "../../../core/client/recipes/line.ts";
+import { TIMEOUT_MS } from "../../../core/client/timing.ts";
+import { DONE, reasonName } from "../../../core/reasons.ts";
+import type { BalsaClient } from "../../../platform/node/client/client.ts";
+import { addConnectionOptions, type ConnectionOptions, withClient } from "../../connect/connection.ts";
+import { CommandFailure, failureOf, refused } from "../../terminal/exit.ts";
+import { logOf, type Output } from "../../terminal/output.ts";
+import { integer, milliseconds } from "../../terminal/parse.ts";
+import { Job } from "./job.ts";
 
 /** It was lost while the command ran. sysexits.h has this number for what may work at another time. */
 const EXIT_LOST = 75;

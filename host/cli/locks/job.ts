@@ -11,7 +11,7 @@ import { randomUUID } from "node:crypto";
 import { once } from "node:events";
 import { closeSync, constants, openSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { hasInEnvironment, livingProcesses, type Process } from "./process-table";
+import { hasInEnvironment, livingProcesses, type Process } from "./process-table.ts";
 
 const LOOK_MS = 50;
 

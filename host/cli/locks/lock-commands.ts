@@ -1,13 +1,13 @@
 /** The commands lock and elect. */
 import type { Command } from "commander";
-import { Election } from "../../../core/client/recipes/election";
-import { Lock } from "../../../core/client/recipes/lock";
-import { refused, usage } from "../../terminal/exit";
-import { example } from "../../terminal/help";
-import { escaped } from "../../terminal/key-output";
-import type { Output } from "../../terminal/output";
-import { key } from "../keys/key-input";
-import { addHoldOptions, HOLD_HELP, type HoldOptions, hold, withRecipes } from "./hold";
+import { Election } from "../../../core/client/recipes/election.ts";
+import { Lock } from "../../../core/client/recipes/lock.ts";
+import { refused, usage } from "../../terminal/exit.ts";
+import { example } from "../../terminal/help.ts";
+import { escaped } from "../../terminal/key-output.ts";
+import type { Output } from "../../terminal/output.ts";
+import { key } from "../keys/key-input.ts";
+import { addHoldOptions, HOLD_HELP, type HoldOptions, hold, withRecipes } from "./hold.ts";
 
 interface LockOptions extends HoldOptions {
 	shared?: boolean;

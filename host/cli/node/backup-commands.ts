@@ -1,16 +1,16 @@
 /** The commands backup and restore. */
 import type { Command } from "commander";
-import { clusterIdText } from "../../../platform/node/drivers/cluster-id";
-import { bytesWriter, writeWhole } from "../../../platform/node/files/durable-file";
-import { earlierBackup, keepUnlessSuperseded } from "../../admin/backup/destination";
-import { type Backup, backupText, contentOf, readBackupFile } from "../../admin/backup/file";
-import { Progress } from "../../admin/backup/progress";
-import { takeBackup } from "../../admin/backup/state";
-import { addConnectionOptions, type ConnectionOptions, withClient } from "../../connect/connection";
-import { targetOf } from "../../connect/target";
-import { example } from "../../terminal/help";
-import type { Output } from "../../terminal/output";
-import { addRestoreCommand } from "./restore-command";
+import { clusterIdText } from "../../../platform/node/drivers/cluster-id.ts";
+import { bytesWriter, writeWhole } from "../../../platform/node/files/durable-file.ts";
+import { earlierBackup, keepUnlessSuperseded } from "../../admin/backup/destination.ts";
+import { type Backup, backupText, contentOf, readBackupFile } from "../../admin/backup/file.ts";
+import { Progress } from "../../admin/backup/progress.ts";
+import { takeBackup } from "../../admin/backup/state.ts";
+import { addConnectionOptions, type ConnectionOptions, withClient } from "../../connect/connection.ts";
+import { targetOf } from "../../connect/target.ts";
+import { example } from "../../terminal/help.ts";
+import type { Output } from "../../terminal/output.ts";
+import { addRestoreCommand } from "./restore-command.ts";
 
 const TIMEOUT_MS = 10_000;
 

@@ -1,18 +1,18 @@
 /** The commands flash inspect and flash verify: they show and check the image of a flash, and never write to it. */
 import type { Command } from "commander";
-import { Medium } from "../../../core/journal/medium/medium";
-import { READY } from "../../../core/journal/status";
-import { SUPERBLOCK_BYTES, Superblock } from "../../../core/journal/superblock";
-import { type ClusterId, clusterIdText } from "../../../platform/node/drivers/cluster-id";
-import { ImageFlash } from "../../../platform/node/member/image";
-import { profileOf } from "../../../platform/node/member/profile";
-import { refused } from "../../terminal/exit";
-import { example } from "../../terminal/help";
-import type { Output } from "../../terminal/output";
-import { existingClusterId } from "../../terminal/parse";
-import { readFlash } from "./flash/open";
-import { type FlashReport, reportOf } from "./flash/report";
-import { reportText } from "./flash/text";
+import { Medium } from "../../../core/journal/medium/medium.ts";
+import { READY } from "../../../core/journal/status.ts";
+import { SUPERBLOCK_BYTES, Superblock } from "../../../core/journal/superblock.ts";
+import { type ClusterId, clusterIdText } from "../../../platform/node/drivers/cluster-id.ts";
+import { ImageFlash } from "../../../platform/node/member/image.ts";
+import { profileOf } from "../../../platform/node/member/profile.ts";
+import { refused } from "../../terminal/exit.ts";
+import { example } from "../../terminal/help.ts";
+import type { Output } from "../../terminal/output.ts";
+import { existingClusterId } from "../../terminal/parse.ts";
+import { readFlash } from "./flash/open.ts";
+import { type FlashReport, reportOf } from "./flash/report.ts";
+import { reportText } from "./flash/text.ts";
 
 interface FlashOptions {
 	readonly clusterId?: ClusterId;

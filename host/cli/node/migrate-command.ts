@@ -1,21 +1,21 @@
 /** The command migrate: writes today's flash files from those of a cluster of commit de8e51d (docs/internals/migration.md). */
 import { type Command, Option } from "commander";
-import { RECOVERY_STEP } from "../../../core/replica/recover";
-import { incarnationName } from "../../../platform/node/client/membership";
-import { clusterIdText } from "../../../platform/node/drivers/cluster-id";
-import { readSecretFile } from "../../../platform/node/files/secret-file";
-import { PROFILES, type Profile, profileNamed } from "../../../platform/node/member/profile";
-import { type StoreState, storeOf } from "../../../platform/node/member/restored-image";
-import { candidatesOf, missingVotes, winnerOf } from "../../migration/election";
-import { Unreadable } from "../../migration/items";
-import { boardFiles, hostFiles, settled } from "../../migration/new-cluster";
-import { boardsFolderOf, type OldFile, type OldFiles, readOldFiles } from "../../migration/old-files";
-import { stateOf } from "../../migration/old-store";
-import { writeFolder } from "../../migration/whole-folder";
-import { refused } from "../../terminal/exit";
-import { example } from "../../terminal/help";
-import type { Output } from "../../terminal/output";
-import { secretOption } from "./format";
+import { RECOVERY_STEP } from "../../../core/replica/recover.ts";
+import { incarnationName } from "../../../platform/node/client/membership.ts";
+import { clusterIdText } from "../../../platform/node/drivers/cluster-id.ts";
+import { readSecretFile } from "../../../platform/node/files/secret-file.ts";
+import { PROFILES, type Profile, profileNamed } from "../../../platform/node/member/profile.ts";
+import { type StoreState, storeOf } from "../../../platform/node/member/restored-image.ts";
+import { candidatesOf, missingVotes, winnerOf } from "../../migration/election.ts";
+import { Unreadable } from "../../migration/items.ts";
+import { boardFiles, hostFiles, settled } from "../../migration/new-cluster.ts";
+import { boardsFolderOf, type OldFile, type OldFiles, readOldFiles } from "../../migration/old-files.ts";
+import { stateOf } from "../../migration/old-store.ts";
+import { writeFolder } from "../../migration/whole-folder.ts";
+import { refused } from "../../terminal/exit.ts";
+import { example } from "../../terminal/help.ts";
+import type { Output } from "../../terminal/output.ts";
+import { secretOption } from "./format.ts";
 
 interface MigrateOptions {
 	readonly data: string;

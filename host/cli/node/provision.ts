@@ -1,19 +1,19 @@
 /** The command provision: writes the cluster's key into the flash images of stopped members. */
 import { existsSync } from "node:fs";
 import type { Command } from "commander";
-import { Medium } from "../../../core/journal/medium/medium";
-import { changeSecrets, type Secret } from "../../../core/journal/secret";
-import { isFromAnotherVersion, READY, statusName } from "../../../core/journal/status";
-import { Superblock } from "../../../core/journal/superblock";
-import { openSurvivor } from "../../../core/replica/recover";
-import { NodeFlash } from "../../../platform/node/drivers/flash";
-import { ensureSecretFile } from "../../../platform/node/files/secret-file";
-import { ImageFlash } from "../../../platform/node/member/image";
-import { adviceAbout } from "../../../platform/node/member/later-format";
-import { profileOfFile } from "../../../platform/node/member/profile";
-import { refused } from "../../terminal/exit";
-import { example } from "../../terminal/help";
-import type { Output } from "../../terminal/output";
+import { Medium } from "../../../core/journal/medium/medium.ts";
+import { changeSecrets, type Secret } from "../../../core/journal/secret.ts";
+import { isFromAnotherVersion, READY, statusName } from "../../../core/journal/status.ts";
+import { Superblock } from "../../../core/journal/superblock.ts";
+import { openSurvivor } from "../../../core/replica/recover.ts";
+import { NodeFlash } from "../../../platform/node/drivers/flash.ts";
+import { ensureSecretFile } from "../../../platform/node/files/secret-file.ts";
+import { ImageFlash } from "../../../platform/node/member/image.ts";
+import { adviceAbout } from "../../../platform/node/member/later-format.ts";
+import { profileOfFile } from "../../../platform/node/member/profile.ts";
+import { refused } from "../../terminal/exit.ts";
+import { example } from "../../terminal/help.ts";
+import type { Output } from "../../terminal/output.ts";
 
 /** Locks a flash. @throws CommandFailure if it is missing, or of another version */
 function open(path: string): NodeFlash {

@@ -1,20 +1,20 @@
 /** The command serve: this process becomes a member of a cluster. */
 import { existsSync } from "node:fs";
 import type { Command } from "commander";
-import type { Trace } from "../../../core/ports";
-import type { Replica } from "../../../core/replica/replica";
-import { unusableAddress } from "../../../core/text/address-check";
-import { eventText } from "../../../core/text/event-text";
-import type { ClusterId } from "../../../platform/node/drivers/cluster-id";
-import { hasAddress } from "../../../platform/node/drivers/names";
-import { addressNumber } from "../../../platform/node/drivers/network";
-import { BalsaMember, flashPath } from "../../../platform/node/member/member";
-import { Refusal } from "../../../platform/node/refusal";
-import { resolveMember } from "../../connect/target";
-import { refused, usage } from "../../terminal/exit";
-import { example } from "../../terminal/help";
-import type { Output } from "../../terminal/output";
-import { existingClusterId, type MemberAddress, memberId, peerAddresses } from "../../terminal/parse";
+import type { Trace } from "../../../core/ports.ts";
+import type { Replica } from "../../../core/replica/replica.ts";
+import { unusableAddress } from "../../../core/text/address-check.ts";
+import { eventText } from "../../../core/text/event-text.ts";
+import type { ClusterId } from "../../../platform/node/drivers/cluster-id.ts";
+import { hasAddress } from "../../../platform/node/drivers/names.ts";
+import { addressNumber } from "../../../platform/node/drivers/network.ts";
+import { BalsaMember, flashPath } from "../../../platform/node/member/member.ts";
+import { Refusal } from "../../../platform/node/refusal.ts";
+import { resolveMember } from "../../connect/target.ts";
+import { refused, usage } from "../../terminal/exit.ts";
+import { example } from "../../terminal/help.ts";
+import type { Output } from "../../terminal/output.ts";
+import { existingClusterId, type MemberAddress, memberId, peerAddresses } from "../../terminal/parse.ts";
 
 /** The checked options of `serve`. */
 interface ServeOptions {
@@ -67,7 +67,7 @@ async function serve(options: ServeOptions, output: Output): Promise<void> {
 	}
 	// The application needs esbuild, which other commands do without.
 	const { app } = options;
-	const open = app === undefined ? BalsaMember.open : (await import("./served-application")).opener(app, output);
+	const open = app === undefined ? BalsaMember.open : (await import("./served-application.ts")).opener(app, output);
 	const { asked, insisted } = signals();
 	let isAsked = false;
 	void asked.then(() => (isAsked = true));

@@ -1,24 +1,24 @@
 /** `balsa serve --app`: runs the file of a board's application beside the member, with simulated hardware whose pins print. */
-import { Cluster } from "../../../application/cluster";
-import { type ClusterOptions, checkClusterOptions } from "../../../application/options";
-import * as recipes from "../../../application/recipes/all";
-import { ClusterError } from "../../../application/runtime/errors";
-import { RESET_POWER_ON } from "../../../core/text/resets";
-import { Supervisor } from "../../../firmware/application/supervisor";
-import { framesOf, messageOf } from "../../../firmware/board/text";
-import { NodeHost } from "../../../platform/node/member/application";
-import { type BalsaMember, flashPath, type MemberOptions } from "../../../platform/node/member/member";
-import { NoteFile } from "../../../platform/node/member/note-file";
-import { Refusal } from "../../../platform/node/refusal";
-import { SimulatedOutputs } from "../../../platform/simulated/outputs";
-import { provided } from "../../../platform/simulated/provided";
-import { Timers } from "../../../platform/simulated/timers";
-import { Wiring } from "../../../platform/simulated/wiring";
-import { sendAlerts } from "../../exports/alerts";
-import { servePage } from "../../exports/page";
-import type { Output } from "../../terminal/output";
-import { compileProgram, type Program, programPath } from "../../testing/program";
-import { SimulatedJobs } from "./simulated-jobs";
+import { Cluster } from "../../../application/cluster.ts";
+import { type ClusterOptions, checkClusterOptions } from "../../../application/options.ts";
+import * as recipes from "../../../application/recipes/all.ts";
+import { ClusterError } from "../../../application/runtime/errors.ts";
+import { RESET_POWER_ON } from "../../../core/text/resets.ts";
+import { Supervisor } from "../../../firmware/application/supervisor.ts";
+import { framesOf, messageOf } from "../../../firmware/board/text.ts";
+import { NodeHost } from "../../../platform/node/member/application.ts";
+import { type BalsaMember, flashPath, type MemberOptions } from "../../../platform/node/member/member.ts";
+import { NoteFile } from "../../../platform/node/member/note-file.ts";
+import { Refusal } from "../../../platform/node/refusal.ts";
+import { SimulatedOutputs } from "../../../platform/simulated/outputs.ts";
+import { provided } from "../../../platform/simulated/provided.ts";
+import { Timers } from "../../../platform/simulated/timers.ts";
+import { Wiring } from "../../../platform/simulated/wiring.ts";
+import { sendAlerts } from "../../exports/alerts.ts";
+import { servePage } from "../../exports/page.ts";
+import type { Output } from "../../terminal/output.ts";
+import { compileProgram, type Program, programPath } from "../../testing/program.ts";
+import { SimulatedJobs } from "./simulated-jobs.ts";
 
 /** The resolution of the application's timers. */
 const STEP_MS = 10;

@@ -10,13 +10,13 @@
  * this command.
  */
 
-import { NO_STATE } from "../../../application/access/view";
-import { Campaign } from "../../../application/job/campaign";
-import type { Place, Simulation } from "../../../application/job/place";
-import { isSimulated, waitersIn } from "../../../application/job/waiters";
-import type { Activity, Runtime } from "../../../application/runtime/runtime";
-import { EXCLUDING, isSharing, SHARING } from "../../../core/client/keys";
-import type { NoteFile } from "../../../platform/node/member/note-file";
+import { NO_STATE } from "../../../application/access/view.ts";
+import { Campaign } from "../../../application/job/campaign.ts";
+import type { Place, Simulation } from "../../../application/job/place.ts";
+import { isSimulated, waitersIn } from "../../../application/job/waiters.ts";
+import type { Activity, Runtime } from "../../../application/runtime/runtime.ts";
+import { EXCLUDING, isSharing, SHARING } from "../../../core/client/keys.ts";
+import type { NoteFile } from "../../../platform/node/member/note-file.ts";
 
 const MARK = " (simulated)";
 /** A holder without the mark is real after this time. A process that opens its pins in `onStart` has the mark by then. */

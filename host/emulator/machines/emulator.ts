@@ -1,15 +1,15 @@
 /** An emulated board: QEMU with the firmware. */
 import { type ChildProcess, spawnSync } from "node:child_process";
 import { closeSync, constants } from "node:fs";
-import { openLocked } from "../../../platform/node/files/locked-file";
-import { Refusal } from "../../../platform/node/refusal";
-import { spawnTied } from "../../system/tied";
-import { writeSeed, writeTime } from "../flash-file";
-import { execute } from "../machine-protocol";
-import { ensureSettings, SETTINGS_FILE_BYTES, settingsPath } from "../settings-file";
-import { macText } from "../switch/addresses";
-import { linkTerminal, terminalOptions } from "../terminal";
-import { type Machine, memberOptions } from "./machine";
+import { openLocked } from "../../../platform/node/files/locked-file.ts";
+import { Refusal } from "../../../platform/node/refusal.ts";
+import { spawnTied } from "../../system/tied.ts";
+import { writeSeed, writeTime } from "../flash-file.ts";
+import { execute } from "../machine-protocol.ts";
+import { ensureSettings, SETTINGS_FILE_BYTES, settingsPath } from "../settings-file.ts";
+import { macText } from "../switch/addresses.ts";
+import { linkTerminal, terminalOptions } from "../terminal.ts";
+import { type Machine, memberOptions } from "./machine.ts";
 
 const EMULATOR = "qemu-system-arm";
 

@@ -1,11 +1,11 @@
 /** `balsa serve` in the place of a board: with the board's flash, and behind its port of the switch. */
 import { dirname, join } from "node:path";
-import { directSocket } from "../../../platform/node/drivers/network";
-import { Refusal } from "../../../platform/node/refusal";
-import { ROOT } from "../../paths";
-import { spawnTied } from "../../system/tied";
-import type { Switch } from "../switch/switch";
-import { type Machine, memberOptions } from "./machine";
+import { directSocket } from "../../../platform/node/drivers/network.ts";
+import { Refusal } from "../../../platform/node/refusal.ts";
+import { ROOT } from "../../paths.ts";
+import { spawnTied } from "../../system/tied.ts";
+import type { Switch } from "../switch/switch.ts";
+import { type Machine, memberOptions } from "./machine.ts";
 
 const LOOPBACK = "127.0.0.1";
 

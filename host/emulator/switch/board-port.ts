@@ -1,8 +1,8 @@
 /** The switch's end of one board's Ethernet: a unix socket that its QEMU connects to. */
 import { rmSync } from "node:fs";
 import { createServer, type Server, type Socket } from "node:net";
-import { isOutside } from "./addresses";
-import { FrameReader, withLength } from "./frame-stream";
+import { isOutside } from "./addresses.ts";
+import { FrameReader, withLength } from "./frame-stream.ts";
 
 /** A stopped QEMU does not read: the most bytes that may wait for it. */
 const UNREAD_BYTES_MAX = 256 * 1024;

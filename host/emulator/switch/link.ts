@@ -1,5 +1,5 @@
 /** One direction between two endpoints, with its faults. */
-import { Random } from "../../../sim/random";
+import { Random } from "../../../sim/random.ts";
 
 export interface Faults {
 	/** Percentages of all frames, 0 to 100. */

@@ -1,6 +1,6 @@
 /** Host processes that are not members: each has an address of the virtual network while it is in use. */
 import type { Socket } from "node:dgram";
-import { OUTSIDE_FIRST, OUTSIDE_LAST } from "./addresses";
+import { OUTSIDE_FIRST, OUTSIDE_LAST } from "./addresses.ts";
 
 export interface Outside {
 	/** Its endpoint on the virtual network. */

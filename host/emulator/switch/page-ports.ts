@@ -4,7 +4,7 @@
  */
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
-import type { Segment } from "./frames";
+import type { Segment } from "./frames.ts";
 
 const FIN = 0x01;
 const SYN = 0x02;

@@ -7,7 +7,7 @@
  * with a report, which has no payload. Its outcome stands for the receiver's acknowledgement, and its channel is the router's.
  * In place of the payload, a board that tunes says which router it wants: name 32 | password 64 | 1 during a scan.
  */
-import { FRAME_BYTES_MIN, writeMac } from "./frames";
+import { FRAME_BYTES_MIN, writeMac } from "./frames.ts";
 
 /** IEEE 802 keeps this type for local experiments. */
 const ETHER_TYPE_RADIO = 0x88b5;

@@ -1,5 +1,5 @@
 /** The Wi-Fi routers that the switch plays. The first one takes any password, and any name that no other router has. */
-import type { Wanted } from "./radio";
+import type { Wanted } from "./radio.ts";
 
 const USUAL_CHANNEL = 6;
 

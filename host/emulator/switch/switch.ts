@@ -18,9 +18,9 @@
  */
 import type { RemoteInfo, Socket } from "node:dgram";
 import { join } from "node:path";
-import { directSocket } from "../../../platform/node/drivers/network";
-import { isOutside, MEMBER_PORT, MEMBERS_MAX, OUTSIDE } from "./addresses";
-import { BoardPort } from "./board-port";
+import { directSocket } from "../../../platform/node/drivers/network.ts";
+import { isOutside, MEMBER_PORT, MEMBERS_MAX, OUTSIDE } from "./addresses.ts";
+import { BoardPort } from "./board-port.ts";
 import {
 	arpReply,
 	arpRequestTarget,
@@ -34,13 +34,13 @@ import {
 	renameSender,
 	tcpFrame,
 	udpFrame,
-} from "./frames";
-import { type Faults, Link, type LinkCounters, NO_FAULTS, type Time } from "./link";
-import { type Outside, OutsideTable } from "./outside";
-import { PagePorts } from "./page-ports";
-import { DEAF, isRadioFrame, parseRadioFrame, type RadioOutcome, radioReport, type Wanted, wantedIn } from "./radio";
-import { Recording } from "./recording";
-import { type RouterOptions, Routers } from "./routers";
+} from "./frames.ts";
+import { type Faults, Link, type LinkCounters, NO_FAULTS, type Time } from "./link.ts";
+import { type Outside, OutsideTable } from "./outside.ts";
+import { PagePorts } from "./page-ports.ts";
+import { DEAF, isRadioFrame, parseRadioFrame, type RadioOutcome, radioReport, type Wanted, wantedIn } from "./radio.ts";
+import { Recording } from "./recording.ts";
+import { type RouterOptions, Routers } from "./routers.ts";
 
 const LOOPBACK = "127.0.0.1";
 const RECORDING_BYTES_MAX = 256 * 1024 * 1024;

@@ -9,10 +9,15 @@
  * A key that was created and deleted within the gap leaves no trace. That takes two revisions and a deletion. If it may
  * have happened, a subscriber goes on only if it watches a single key that still exists.
  */
-import { DONE } from "../../../core/reasons";
-import { type BalsaClient, type RangeAnswer, type Revision, WatchFailure } from "../../../platform/node/client/client";
-import type { Entry } from "./history";
-import { boundsOf, bytesOf, hasAny, isOneKey, type Span, textOf } from "./span";
+import { DONE } from "../../../core/reasons.ts";
+import {
+	type BalsaClient,
+	type RangeAnswer,
+	type Revision,
+	WatchFailure,
+} from "../../../platform/node/client/client.ts";
+import type { Entry } from "./history.ts";
+import { boundsOf, bytesOf, hasAny, isOneKey, type Span, textOf } from "./span.ts";
 
 /** The bytes of memory that are counted for a key's name, besides its characters. */
 const NAME_BYTES = 32;

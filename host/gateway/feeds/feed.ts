@@ -4,14 +4,19 @@
  * a progress report that a client waits for.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import { COMPACTED, DONE, UNREACHABLE, WATCH_LIMIT } from "../../../core/reasons";
-import { type BalsaClient, type Revision, WatchFailure, type WatchOptions } from "../../../platform/node/client/client";
-import { Census } from "./census";
-import { Follower, type Source } from "./follower";
-import { type Entry, entryOf, gapOfAll, History } from "./history";
-import { shared } from "./shared";
-import { boundsOf, bytesOf, covers, isOneKey, type Span } from "./span";
-import { UnchangedKeys } from "./unchanged";
+import { COMPACTED, DONE, UNREACHABLE, WATCH_LIMIT } from "../../../core/reasons.ts";
+import {
+	type BalsaClient,
+	type Revision,
+	WatchFailure,
+	type WatchOptions,
+} from "../../../platform/node/client/client.ts";
+import { Census } from "./census.ts";
+import { Follower, type Source } from "./follower.ts";
+import { type Entry, entryOf, gapOfAll, History } from "./history.ts";
+import { shared } from "./shared.ts";
+import { boundsOf, bytesOf, covers, isOneKey, type Span } from "./span.ts";
+import { UnchangedKeys } from "./unchanged.ts";
 
 /** If no member has a free watch slot for so long, the feed ends, and its subscribers get the reason. */
 const SLOT_WAIT_MS = 5000;

@@ -8,11 +8,11 @@
  *   the top folder  room/
  *   all keys        that the gateway's key may read
  */
-import { DONE, FORBIDDEN, UNREACHABLE } from "../../../core/reasons";
-import type { BalsaClient } from "../../../platform/node/client/client";
-import { Feed, type Present } from "./feed";
-import type { Follower } from "./follower";
-import { boundsOf, bytesOf, covers, type Span, spanWith } from "./span";
+import { DONE, FORBIDDEN, UNREACHABLE } from "../../../core/reasons.ts";
+import type { BalsaClient } from "../../../platform/node/client/client.ts";
+import { Feed, type Present } from "./feed.ts";
+import type { Follower } from "./follower.ts";
+import { boundsOf, bytesOf, covers, type Span, spanWith } from "./span.ts";
 
 /** For each kind of feed above: a new one begins only while the gateway has fewer feeds than this. */
 const FEWER_THAN = Object.freeze([3, 5, 7, Number.POSITIVE_INFINITY]);

@@ -2,10 +2,10 @@
  * A subscriber of a feed: a client's watch, or the queue of waiters for a lock. It is unrelated to a Raft follower. It
  * keeps only its position, a revision, and reads the events from the feed's history.
  */
-import { COMPACTED, DONE } from "../../../core/reasons";
-import type { Revision } from "../../../platform/node/client/client";
-import type { Entry, History } from "./history";
-import type { Span } from "./span";
+import { COMPACTED, DONE } from "../../../core/reasons.ts";
+import type { Revision } from "../../../platform/node/client/client.ts";
+import type { Entry, History } from "./history.ts";
+import type { Span } from "./span.ts";
 
 /** What a subscriber needs of its feed. */
 export interface Source {

@@ -1,8 +1,8 @@
 /**
  * The latest revisions of a feed. All its subscribers read them here, so a slow subscriber needs no queue of its own.
  */
-import type { Revision, WatchEvent } from "../../../platform/node/client/client";
-import { has, type Span, textOf } from "./span";
+import type { Revision, WatchEvent } from "../../../platform/node/client/client.ts";
+import { has, type Span, textOf } from "./span.ts";
 
 /** Enough for the history of the largest profile. */
 const BYTES_MAX = 4 * 1024 * 1024;

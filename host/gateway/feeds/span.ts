@@ -1,5 +1,5 @@
 /** Key ranges as strings with one character for each byte. Strings compare fast, and keep no request's buffer alive. */
-import { withPrefix } from "../../../platform/node/client/client";
+import { withPrefix } from "../../../platform/node/client/client.ts";
 
 /** The keys from `from` to `to` exclusive. */
 export interface Span {

@@ -4,11 +4,11 @@
  * exists with an earlier revision.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import { isPassing } from "../../../application/runtime/errors";
-import { RETRY_MS_MIN } from "../../../core/client/timing";
-import { DONE } from "../../../core/reasons";
-import { RECOVERY_STEP } from "../../../core/replica/recover";
-import type { Answer, BalsaClient, MembersAnswer } from "../../../platform/node/client/client";
+import { isPassing } from "../../../application/runtime/errors.ts";
+import { RETRY_MS_MIN } from "../../../core/client/timing.ts";
+import { DONE } from "../../../core/reasons.ts";
+import { RECOVERY_STEP } from "../../../core/replica/recover.ts";
+import type { Answer, BalsaClient, MembersAnswer } from "../../../platform/node/client/client.ts";
 
 /** The key was not changed from `modRevision` up to `revision`. */
 interface Stretch {

@@ -1,14 +1,14 @@
 /** What is wrong with the branch that a transaction takes. The errors come in etcd's order. */
-import { PROFILE_L } from "../../../core/limits";
-import { COMPACTED, LEASE_NOT_FOUND, TOO_MANY_OPERATIONS } from "../../../core/reasons";
-import type { BalsaClient, Pair } from "../../../platform/node/client/client";
-import { failureOf } from "../failure";
-import { contains, keysOf, leaseOf, revisionOf } from "../keys";
-import type { OperationRequest, PutRequest } from "../messages";
-import { changedBy, type Kept, keeps, keptBy } from "./changes";
-import { queryOf } from "./reads";
-import type { State } from "./state";
-import { duplicateKey } from "./validation";
+import { PROFILE_L } from "../../../core/limits.ts";
+import { COMPACTED, LEASE_NOT_FOUND, TOO_MANY_OPERATIONS } from "../../../core/reasons.ts";
+import type { BalsaClient, Pair } from "../../../platform/node/client/client.ts";
+import { failureOf } from "../failure.ts";
+import { contains, keysOf, leaseOf, revisionOf } from "../keys.ts";
+import type { OperationRequest, PutRequest } from "../messages.ts";
+import { changedBy, type Kept, keeps, keptBy } from "./changes.ts";
+import { queryOf } from "./reads.ts";
+import type { State } from "./state.ts";
+import { duplicateKey } from "./validation.ts";
 
 /** No profile has room for more in a command. */
 const CHANGES_MAX = PROFILE_L.operations;

@@ -8,18 +8,18 @@
  * An attempt that returns nothing has changed nothing.
  */
 import { status } from "@grpc/grpc-js";
-import { KEY_TOO_LARGE, REQUEST_TOO_LARGE, TOO_MANY_OPERATIONS, VALUE_TOO_LARGE } from "../../../core/reasons";
-import type { Comparison, Operation, TransactionAnswer } from "../../../platform/node/client/client";
-import type { Backend } from "../backend";
-import { check, Failure } from "../failure";
-import { contains, keysOf } from "../keys";
-import type { OperationRequest, TransactionRequest } from "../messages";
-import { admit, requireLease } from "./admission";
-import { type Branch, branchOf, comparisonOf, operationsOf } from "./branch";
-import { changedBy, changesOf, guardsOf, type Kept, keeps } from "./changes";
-import { condensed } from "./guards";
-import { needOf, outcomeOf } from "./responses";
-import { State } from "./state";
+import { KEY_TOO_LARGE, REQUEST_TOO_LARGE, TOO_MANY_OPERATIONS, VALUE_TOO_LARGE } from "../../../core/reasons.ts";
+import type { Comparison, Operation, TransactionAnswer } from "../../../platform/node/client/client.ts";
+import type { Backend } from "../backend.ts";
+import { check, Failure } from "../failure.ts";
+import { contains, keysOf } from "../keys.ts";
+import type { OperationRequest, TransactionRequest } from "../messages.ts";
+import { admit, requireLease } from "./admission.ts";
+import { type Branch, branchOf, comparisonOf, operationsOf } from "./branch.ts";
+import { changedBy, changesOf, guardsOf, type Kept, keeps } from "./changes.ts";
+import { condensed } from "./guards.ts";
+import { needOf, outcomeOf } from "./responses.ts";
+import { State } from "./state.ts";
 
 /** The history of each profile holds what so many keys were before. A larger revision may be forgotten at once. */
 const FEW_KEYS = 4;

@@ -1,9 +1,9 @@
 /** Which operations of a transaction run. As in etcd, nested comparisons too see the state before the transaction. */
-import { U48_MAX } from "../../../core/command";
-import type { Comparison, Pair } from "../../../platform/node/client/client";
-import { boundsOf, keysOf } from "../keys";
-import type { CompareRequest, OperationRequest, TransactionRequest } from "../messages";
-import type { State } from "./state";
+import { U48_MAX } from "../../../core/command.ts";
+import type { Comparison, Pair } from "../../../platform/node/client/client.ts";
+import { boundsOf, keysOf } from "../keys.ts";
+import type { CompareRequest, OperationRequest, TransactionRequest } from "../messages.ts";
+import type { State } from "./state.ts";
 
 export interface Branch {
 	readonly succeeded: boolean;

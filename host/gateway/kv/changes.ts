@@ -1,10 +1,10 @@
 /** The puts and deletions of a branch as a command of the cluster has them: each key at most once, and with a value. */
-import { KEY_NOT_FOUND } from "../../../core/reasons";
-import type { Comparison, Operation, Pair } from "../../../platform/node/client/client";
-import { failureOf } from "../failure";
-import { boundsOf, contains, isBefore, type Keys, keysOf, leaseOf, oneKey, overlap } from "../keys";
-import type { OperationRequest, PutRequest } from "../messages";
-import type { State } from "./state";
+import { KEY_NOT_FOUND } from "../../../core/reasons.ts";
+import type { Comparison, Operation, Pair } from "../../../platform/node/client/client.ts";
+import { failureOf } from "../failure.ts";
+import { boundsOf, contains, isBefore, type Keys, keysOf, leaseOf, oneKey, overlap } from "../keys.ts";
+import type { OperationRequest, PutRequest } from "../messages.ts";
+import type { State } from "./state.ts";
 
 /** A value of up to so many bytes has room in a command a second time. */
 const SHORT_BYTES = 64;

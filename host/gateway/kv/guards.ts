@@ -1,9 +1,9 @@
 /** Comparisons that let a command apply only if keys are still as the gateway has read them. */
-import type { Comparison } from "../../../platform/node/client/client";
-import { bytesOf, nextKey } from "../../../platform/node/client/data";
-import { boundsOf, isBefore, type Keys } from "../keys";
-import type { Found } from "./reads";
-import type { State } from "./state";
+import type { Comparison } from "../../../platform/node/client/client.ts";
+import { bytesOf, nextKey } from "../../../platform/node/client/data.ts";
+import { boundsOf, isBefore, type Keys } from "../keys.ts";
+import type { Found } from "./reads.ts";
+import type { State } from "./state.ts";
 
 /** @returns comparisons that hold until a key of a range changes, comes or goes */
 export function unchanged(keys: Keys, { count, pairs }: Found, revision: number): Comparison[] {

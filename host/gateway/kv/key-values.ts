@@ -1,15 +1,15 @@
 /** etcd's KV service. A write that must also read is a transaction of one operation. */
 import type { UntypedServiceImplementation } from "@grpc/grpc-js";
-import type { Backend } from "../backend";
-import { unary } from "../calls";
-import { check } from "../failure";
-import { keysOf, leaseOf, revisionOf } from "../keys";
-import type { DeleteRequest, OperationRequest, PutRequest, RangeRequest, TransactionRequest } from "../messages";
-import { requireLease } from "./admission";
-import { keeps } from "./changes";
-import { range, requireKey } from "./reads";
-import { Transactions } from "./transaction";
-import { validatePut, validateRange } from "./validation";
+import type { Backend } from "../backend.ts";
+import { unary } from "../calls.ts";
+import { check } from "../failure.ts";
+import { keysOf, leaseOf, revisionOf } from "../keys.ts";
+import type { DeleteRequest, OperationRequest, PutRequest, RangeRequest, TransactionRequest } from "../messages.ts";
+import { requireLease } from "./admission.ts";
+import { keeps } from "./changes.ts";
+import { range, requireKey } from "./reads.ts";
+import { Transactions } from "./transaction.ts";
+import { validatePut, validateRange } from "./validation.ts";
 
 /** @returns the response to an operation, as if it had come without a transaction */
 async function alone(transactions: Transactions, operation: OperationRequest, timeoutMs: number): Promise<object> {

@@ -1,12 +1,12 @@
 /** Reads for the KV service: each answer is the state at one revision. */
 import { status } from "@grpc/grpc-js";
-import { COMPACTED, KEY_NOT_FOUND } from "../../../core/reasons";
-import type { Answer, BalsaClient, Pair } from "../../../platform/node/client/client";
-import type { Backend } from "../backend";
-import { check, etcdFailure, Failure } from "../failure";
-import { type Keys, keysOf, keyValueOf, revisionOf } from "../keys";
-import type { RangeRequest } from "../messages";
-import { needsAll, select } from "./selection";
+import { COMPACTED, KEY_NOT_FOUND } from "../../../core/reasons.ts";
+import type { Answer, BalsaClient, Pair } from "../../../platform/node/client/client.ts";
+import type { Backend } from "../backend.ts";
+import { check, etcdFailure, Failure } from "../failure.ts";
+import { type Keys, keysOf, keyValueOf, revisionOf } from "../keys.ts";
+import type { RangeRequest } from "../messages.ts";
+import { needsAll, select } from "./selection.ts";
 
 /** What is needed of a range. */
 export interface Query {

@@ -1,12 +1,12 @@
 /** What the operations of a branch answer. Each sees the state before the transaction, with the changes before its own. */
-import type { Comparison, Pair } from "../../../platform/node/client/client";
-import { contains, keysOf, keyValueOf, oneKey, overlap, revisionOf } from "../keys";
-import type { OperationRequest } from "../messages";
-import { type Branch, operationsOf } from "./branch";
-import { changedBy, contentOf, type Kept } from "./changes";
-import { unchanged } from "./guards";
-import { type Found, type Query, queryOf, selected } from "./reads";
-import type { State } from "./state";
+import type { Comparison, Pair } from "../../../platform/node/client/client.ts";
+import { contains, keysOf, keyValueOf, oneKey, overlap, revisionOf } from "../keys.ts";
+import type { OperationRequest } from "../messages.ts";
+import { type Branch, operationsOf } from "./branch.ts";
+import { changedBy, contentOf, type Kept } from "./changes.ts";
+import { unchanged } from "./guards.ts";
+import { type Found, type Query, queryOf, selected } from "./reads.ts";
+import type { State } from "./state.ts";
 
 export interface Outcome {
 	readonly responses: readonly object[];

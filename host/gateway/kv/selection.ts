@@ -1,6 +1,6 @@
 /** What a Range request wants of the keys in its range: bounds of revisions, an order, and a number. */
-import type { Pair } from "../../../platform/node/client/client";
-import type { RangeRequest } from "../messages";
+import type { Pair } from "../../../platform/node/client/client.ts";
+import type { RangeRequest } from "../messages.ts";
 
 /** @returns the order of two pairs, by the request's target */
 const ORDERS: { readonly [target in RangeRequest["sort_target"]]: (one: Pair, other: Pair) => number } = Object.freeze({

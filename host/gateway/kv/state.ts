@@ -1,11 +1,11 @@
 /** The store at one revision, as far as a transaction reads it. It asks the cluster once for each query. */
 import { status } from "@grpc/grpc-js";
-import { COMPACTED, FUTURE_REVISION } from "../../../core/reasons";
-import type { Answer } from "../../../platform/node/client/client";
-import type { Backend } from "../backend";
-import { Failure, failureOf, isFailureOf } from "../failure";
-import { Gate } from "./gate";
-import { type Found, HistoryTooShort, type Query, readAt } from "./reads";
+import { COMPACTED, FUTURE_REVISION } from "../../../core/reasons.ts";
+import type { Answer } from "../../../platform/node/client/client.ts";
+import type { Backend } from "../backend.ts";
+import { Failure, failureOf, isFailureOf } from "../failure.ts";
+import { Gate } from "./gate.ts";
+import { type Found, HistoryTooShort, type Query, readAt } from "./reads.ts";
 
 const READS_AT_ONCE = 4;
 /** Memory for all that one transaction reads. The largest store takes a quarter of it. */

@@ -3,12 +3,12 @@ import { createHash } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { serialize } from "node:v8";
 import { status } from "@grpc/grpc-js";
-import type { Backend } from "../backend";
-import { Failure } from "../failure";
-import type { TransactionRequest } from "../messages";
-import { Attempts, mayWriteFirst, type TransactionResponse, writes } from "./attempts";
-import { HistoryTooShort } from "./reads";
-import { validateTransaction } from "./validation";
+import type { Backend } from "../backend.ts";
+import { Failure } from "../failure.ts";
+import type { TransactionRequest } from "../messages.ts";
+import { Attempts, mayWriteFirst, type TransactionResponse, writes } from "./attempts.ts";
+import { HistoryTooShort } from "./reads.ts";
+import { validateTransaction } from "./validation.ts";
 
 /** After so many conflicts, a large change no longer waits for a moment at which its ranges are at rest. */
 const GUARDED_ATTEMPTS = 8;

@@ -1,10 +1,10 @@
 /** What is wrong with a request whatever the store holds. The errors come in etcd's order, and for both branches. */
 import { status } from "@grpc/grpc-js";
-import { KEY_NOT_FOUND, REQUEST_TOO_LARGE, TOO_MANY_OPERATIONS } from "../../../core/reasons";
-import { etcdFailure, Failure, failureOf } from "../failure";
-import { contains, type Keys, keysOf } from "../keys";
-import type { CompareRequest, OperationRequest, PutRequest, RangeRequest, TransactionRequest } from "../messages";
-import { requireKey } from "./reads";
+import { KEY_NOT_FOUND, REQUEST_TOO_LARGE, TOO_MANY_OPERATIONS } from "../../../core/reasons.ts";
+import { etcdFailure, Failure, failureOf } from "../failure.ts";
+import { contains, type Keys, keysOf } from "../keys.ts";
+import type { CompareRequest, OperationRequest, PutRequest, RangeRequest, TransactionRequest } from "../messages.ts";
+import { requireKey } from "./reads.ts";
 
 /** etcd's limit for each list. A nested transaction has what the longest list around it leaves. */
 const LIST_MAX = 128;

@@ -1,12 +1,12 @@
 /** etcd's Election service. */
 import { type ServerWritableStream, status, type UntypedServiceImplementation } from "@grpc/grpc-js";
-import type { Operation, Pair } from "../../../platform/node/client/client";
-import type { Backend } from "../backend";
-import { unary } from "../calls";
-import { check, Failure, toFailure } from "../failure";
-import { keyValueOf } from "../keys";
-import type { Line, Places } from "../lines";
-import { prefixOf, stand } from "./line";
+import type { Operation, Pair } from "../../../platform/node/client/client.ts";
+import type { Backend } from "../backend.ts";
+import { unary } from "../calls.ts";
+import { check, Failure, toFailure } from "../failure.ts";
+import { keyValueOf } from "../keys.ts";
+import type { Line, Places } from "../lines.ts";
+import { prefixOf, stand } from "./line.ts";
 
 interface LeaderKey {
 	readonly name: Buffer;

@@ -9,13 +9,13 @@
  * client stands in the same line through another one, and finds its key there.
  */
 import { status } from "@grpc/grpc-js";
-import { LEASE_NOT_FOUND } from "../../../core/reasons";
-import type { Pair } from "../../../platform/node/client/client";
-import { nextKey } from "../../../platform/node/client/data";
-import type { Backend } from "../backend";
-import { check, Failure, failureOf } from "../failure";
-import { leaseOf } from "../keys";
-import type { Line, Places } from "../lines";
+import { LEASE_NOT_FOUND } from "../../../core/reasons.ts";
+import type { Pair } from "../../../platform/node/client/client.ts";
+import { nextKey } from "../../../platform/node/client/data.ts";
+import type { Backend } from "../backend.ts";
+import { check, Failure, failureOf } from "../failure.ts";
+import { leaseOf } from "../keys.ts";
+import type { Line, Places } from "../lines.ts";
 
 /** The time of the lease that etcd grants to a request without one. */
 export const OWN_LEASE_SECONDS = 60;

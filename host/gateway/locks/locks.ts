@@ -1,11 +1,11 @@
 /** etcd's Lock service. */
 import type { UntypedServiceImplementation } from "@grpc/grpc-js";
-import { nextKey } from "../../../platform/node/client/data";
-import type { Backend } from "../backend";
-import { unary } from "../calls";
-import { check } from "../failure";
-import { requireKey } from "../kv/reads";
-import { endOwnLease, OWN_LEASE_SECONDS, stand } from "./line";
+import { nextKey } from "../../../platform/node/client/data.ts";
+import type { Backend } from "../backend.ts";
+import { unary } from "../calls.ts";
+import { check } from "../failure.ts";
+import { requireKey } from "../kv/reads.ts";
+import { endOwnLease, OWN_LEASE_SECONDS, stand } from "./line.ts";
 
 interface LockRequest {
 	readonly name: Buffer;

@@ -1,10 +1,10 @@
 /** Whether the gateway and its cluster serve. However many clients ask, the members get few questions. */
 import { type ServerWritableStream, status, type UntypedServiceImplementation } from "@grpc/grpc-js";
-import type { Backend } from "../backend";
-import { unary } from "../calls";
-import { Failure, toFailure } from "../failure";
-import { shared } from "../feeds/shared";
-import { whyNotReady } from "./readiness";
+import type { Backend } from "../backend.ts";
+import { unary } from "../calls.ts";
+import { Failure, toFailure } from "../failure.ts";
+import { shared } from "../feeds/shared.ts";
+import { whyNotReady } from "./readiness.ts";
 
 /** How long the cluster or a node may take to answer. Prometheus waits for ten seconds. */
 export const ANSWER_MS = 1500;

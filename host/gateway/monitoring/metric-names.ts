@@ -1,8 +1,8 @@
 /** The numbers of a node's status that Prometheus gets, with their names, units and meanings. */
-import { LEADER } from "../../../core/raft/data/role";
-import { STATUS_AGE_UNKNOWN } from "../../../core/wire/status";
-import type { Status } from "../../../platform/node/client/client";
-import { STATUS_TABLE } from "../../../platform/node/client/status-columns";
+import { LEADER } from "../../../core/raft/data/role.ts";
+import { STATUS_AGE_UNKNOWN } from "../../../core/wire/status.ts";
+import type { Status } from "../../../platform/node/client/client.ts";
+import { STATUS_TABLE } from "../../../platform/node/client/status-columns.ts";
 
 export interface NodeMetric {
 	/** After `balsa_`. The name of a counter ends in `_total`; a counter begins again at 0 when its node boots. */

@@ -1,16 +1,22 @@
 /** The cluster's numbers in the form of Prometheus. Each request asks the members, so the gateway keeps nothing. */
 import { Counter, collectDefaultMetrics, Gauge, Registry } from "prom-client";
-import { READY } from "../../../core/journal/status";
-import { DONE } from "../../../core/reasons";
-import { LATENCY_BUCKETS_MS, METRIC_COMMIT_TIME } from "../../../core/wire/records";
-import type { Peer, Status } from "../../../platform/node/client/client";
-import type { NodeMetrics } from "../../../platform/node/client/records";
-import { askPrograms } from "../../admin/program-problems";
-import { type Asked, type Diagnosis, problemsOf, silenceProblems, waitingProblems } from "../../admin/status-problems";
-import type { Backend } from "../backend";
-import { NODE_METRICS } from "./metric-names";
-import { whyNotReady } from "./readiness";
-import { commitsOf, type Row, SAMPLE_METRICS, sampleOf } from "./sample-names";
+import { READY } from "../../../core/journal/status.ts";
+import { DONE } from "../../../core/reasons.ts";
+import { LATENCY_BUCKETS_MS, METRIC_COMMIT_TIME } from "../../../core/wire/records.ts";
+import type { Peer, Status } from "../../../platform/node/client/client.ts";
+import type { NodeMetrics } from "../../../platform/node/client/records.ts";
+import { askPrograms } from "../../admin/program-problems.ts";
+import {
+	type Asked,
+	type Diagnosis,
+	problemsOf,
+	silenceProblems,
+	waitingProblems,
+} from "../../admin/status-problems.ts";
+import type { Backend } from "../backend.ts";
+import { NODE_METRICS } from "./metric-names.ts";
+import { whyNotReady } from "./readiness.ts";
+import { commitsOf, type Row, SAMPLE_METRICS, sampleOf } from "./sample-names.ts";
 
 type Member = Asked & { readonly metrics: NodeMetrics | undefined; readonly programs: readonly Diagnosis[] };
 

@@ -9,12 +9,12 @@
 import { once } from "node:events";
 import { createServer, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
-import type { Backend } from "../backend";
-import { toFailure } from "../failure";
-import { hostOf, isLoopback, refusalOf } from "../json/browsers";
-import { ANSWER_MS, healthPage, servingCheck } from "./health";
-import { Metrics } from "./metrics";
-import { whyNotReady } from "./readiness";
+import type { Backend } from "../backend.ts";
+import { toFailure } from "../failure.ts";
+import { hostOf, isLoopback, refusalOf } from "../json/browsers.ts";
+import { ANSWER_MS, healthPage, servingCheck } from "./health.ts";
+import { Metrics } from "./metrics.ts";
+import { whyNotReady } from "./readiness.ts";
 
 export class Probes {
 	readonly #backend: Backend;

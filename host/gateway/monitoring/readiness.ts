@@ -1,9 +1,9 @@
 /** Whether a node can serve, as its status tells. */
-import { Configuration, ROLE_NONE } from "../../../core/configuration";
-import { READY, statusName } from "../../../core/journal/status";
-import { reasonName } from "../../../core/reasons";
-import { UNFORMATTED_ROLE } from "../../../core/wire/status";
-import type { Status } from "../../../platform/node/client/client";
+import { Configuration, ROLE_NONE } from "../../../core/configuration.ts";
+import { READY, statusName } from "../../../core/journal/status.ts";
+import { reasonName } from "../../../core/reasons.ts";
+import { UNFORMATTED_ROLE } from "../../../core/wire/status.ts";
+import type { Status } from "../../../platform/node/client/client.ts";
 
 /** A node that hears no leader for so long begins an election. */
 const ELECTION_MS_MAX = new Configuration(1).electionMsMax;

@@ -6,13 +6,13 @@ import {
 	EVENT_RETURNS,
 	EVENT_SNAPSHOT_INSTALLED,
 	EVENT_TRUNCATED,
-} from "../../../core/events";
-import { reasonName } from "../../../core/reasons";
-import { RESETS } from "../../../core/text/resets";
-import * as Records from "../../../core/wire/records";
-import type { NodeMetrics } from "../../../platform/node/client/records";
-import { dropsOf } from "../../admin/drops";
-import { eventName } from "../../admin/events";
+} from "../../../core/events.ts";
+import { reasonName } from "../../../core/reasons.ts";
+import { RESETS } from "../../../core/text/resets.ts";
+import * as Records from "../../../core/wire/records.ts";
+import type { NodeMetrics } from "../../../platform/node/client/records.ts";
+import { dropsOf } from "../../admin/drops.ts";
+import { eventName } from "../../admin/events.ts";
 
 export type Row = readonly [labels: { readonly [label: string]: string }, value: number | undefined];
 type Rows = (node: NodeMetrics) => readonly Row[];

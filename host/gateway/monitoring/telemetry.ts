@@ -7,8 +7,8 @@ import { type HrTime, ROOT_CONTEXT, SpanKind, type Tracer, trace } from "@opente
 import { OTLPTraceExporter } from "@opentelemetry/exporter-trace-otlp-http";
 import { resourceFromAttributes } from "@opentelemetry/resources";
 import { BatchSpanProcessor, TracerProvider } from "@opentelemetry/sdk-trace";
-import { Traces, type WriteTrace } from "../../admin/traces";
-import type { Backend } from "../backend";
+import { Traces, type WriteTrace } from "../../admin/traces.ts";
+import type { Backend } from "../backend.ts";
 
 const EVERY_MS = 1000;
 

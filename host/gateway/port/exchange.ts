@@ -6,11 +6,11 @@ import type { OutgoingHttpHeaders } from "node:http";
 import { Duplex } from "node:stream";
 import { status } from "@grpc/grpc-js";
 import type { Method } from "protobufjs";
-import { TIMEOUT_MS } from "../../../core/client/timing";
-import type { Connection } from "./connections";
-import { type Dialect, type Ending, isGone, type Wire } from "./dialect";
-import { Inbox, MESSAGE_BYTES_MAX } from "./inbox";
-import type { Turns } from "./turns";
+import { TIMEOUT_MS } from "../../../core/client/timing.ts";
+import type { Connection } from "./connections.ts";
+import { type Dialect, type Ending, isGone, type Wire } from "./dialect.ts";
+import { Inbox, MESSAGE_BYTES_MAX } from "./inbox.ts";
+import type { Turns } from "./turns.ts";
 
 export const BUSY: Ending = { code: status.RESOURCE_EXHAUSTED, details: "etcdserver: too many requests" };
 const TOO_LARGE: Ending = { code: status.INVALID_ARGUMENT, details: "etcdserver: request is too large" };

@@ -1,6 +1,6 @@
 /** A call in gRPC: its frames pass as they are. */
 import type { IncomingHttpHeaders, ServerHttp2Stream } from "node:http2";
-import { type Dialect, FRAME_HEAD_BYTES } from "./dialect";
+import { type Dialect, FRAME_HEAD_BYTES } from "./dialect.ts";
 
 const HEAD = Object.freeze({
 	":status": 200,

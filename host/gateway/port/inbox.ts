@@ -1,7 +1,7 @@
 /** The body of a request, as messages. Its connection is charged for the bytes that wait here. */
 import type { Readable } from "node:stream";
-import type { Connection } from "./connections";
-import type { Dialect } from "./dialect";
+import type { Connection } from "./connections.ts";
+import type { Dialect } from "./dialect.ts";
 
 const EMPTY = Buffer.alloc(0);
 /** More bytes than these wait at the client. The longest transaction of any profile is shorter, also as JSON. */

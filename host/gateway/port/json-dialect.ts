@@ -2,10 +2,10 @@
 import type { IncomingHttpHeaders } from "node:http";
 import { status } from "@grpc/grpc-js";
 import type { Method, Type } from "protobufjs";
-import { errorOf } from "../json/errors";
-import { bytesOf, jsonOf } from "../json/mapping";
-import { Values } from "../json/values";
-import { type Dialect, type Ending, FRAME_HEAD_BYTES, type Wire } from "./dialect";
+import { errorOf } from "../json/errors.ts";
+import { bytesOf, jsonOf } from "../json/mapping.ts";
+import { Values } from "../json/values.ts";
+import { type Dialect, type Ending, FRAME_HEAD_BYTES, type Wire } from "./dialect.ts";
 
 const JSON_TYPE = Object.freeze({ "content-type": "application/json" });
 /** An error may quote the request. */

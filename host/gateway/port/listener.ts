@@ -10,10 +10,10 @@ import {
 } from "node:http2";
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
 import { createServer as createTlsServer, type TlsOptions } from "node:tls";
-import { hostOf, isLoopback } from "../json/browsers";
-import { COSTS } from "./connections";
-import type { Wire } from "./dialect";
-import type { Router } from "./router";
+import { hostOf, isLoopback } from "../json/browsers.ts";
+import { COSTS } from "./connections.ts";
+import type { Wire } from "./dialect.ts";
+import type { Router } from "./router.ts";
 
 /** How a connection of HTTP/2 begins. No request of HTTP/1.1 does. */
 const PREFACE = Buffer.from("PRI");

@@ -2,17 +2,17 @@
 import type { IncomingHttpHeaders, ServerHttp2Stream } from "node:http2";
 import { Server, type ServiceDefinition, status, type UntypedServiceImplementation } from "@grpc/grpc-js";
 import type { Method, Root } from "protobufjs";
-import { refusalOf } from "../json/browsers";
-import { errorOf } from "../json/errors";
-import { describe } from "../json/mapping";
-import { routeOf } from "../json/routes";
-import { type Connection, Connections } from "./connections";
-import { type Dialect, isGone, type Wire } from "./dialect";
-import { BUSY, Exchange } from "./exchange";
-import { grpcDialect } from "./grpc-dialect";
-import { MESSAGE_BYTES_MAX } from "./inbox";
-import { JsonDialect, reply } from "./json-dialect";
-import { Turns } from "./turns";
+import { refusalOf } from "../json/browsers.ts";
+import { errorOf } from "../json/errors.ts";
+import { describe } from "../json/mapping.ts";
+import { routeOf } from "../json/routes.ts";
+import { type Connection, Connections } from "./connections.ts";
+import { type Dialect, isGone, type Wire } from "./dialect.ts";
+import { BUSY, Exchange } from "./exchange.ts";
+import { grpcDialect } from "./grpc-dialect.ts";
+import { MESSAGE_BYTES_MAX } from "./inbox.ts";
+import { JsonDialect, reply } from "./json-dialect.ts";
+import { Turns } from "./turns.ts";
 
 export interface Page {
 	readonly code: number;

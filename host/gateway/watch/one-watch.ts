@@ -1,11 +1,11 @@
 /** One of the watches in a stream: it makes etcd's responses of the revisions that its follower takes. */
-import { DONE } from "../../../core/reasons";
-import type { BalsaClient, Pair, WatchEvent } from "../../../platform/node/client/client";
-import type { Follower } from "../feeds/follower";
-import { type Span, spanOf } from "../feeds/span";
-import { isFirstKey } from "../first-revision";
-import { keysOf, keyValueOf } from "../keys";
-import type { WatchCreateRequest } from "../messages";
+import { DONE } from "../../../core/reasons.ts";
+import type { BalsaClient, Pair, WatchEvent } from "../../../platform/node/client/client.ts";
+import type { Follower } from "../feeds/follower.ts";
+import { type Span, spanOf } from "../feeds/span.ts";
+import { isFirstKey } from "../first-revision.ts";
+import { keysOf, keyValueOf } from "../keys.ts";
+import type { WatchCreateRequest } from "../messages.ts";
 
 /** With the longest keys and values, a part is shorter than etcd's limit of 1.5 MiB. */
 const PART_EVENTS = 1000;

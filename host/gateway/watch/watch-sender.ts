@@ -4,10 +4,10 @@
  */
 import type { Writable } from "node:stream";
 import { setImmediate } from "node:timers/promises";
-import { DONE } from "../../../core/reasons";
-import type { Backend } from "../backend";
-import type { Present } from "../feeds/feed";
-import type { OneWatch } from "./one-watch";
+import { DONE } from "../../../core/reasons.ts";
+import type { Backend } from "../backend.ts";
+import type { Present } from "../feeds/feed.ts";
+import type { OneWatch } from "./one-watch.ts";
 
 /** After so many turns of its watches, a stream lets other clients be served. */
 const TURNS = 256;

@@ -1,14 +1,14 @@
 /** etcd's Watch service: many watches over one stream of gRPC. This takes the requests of a stream, in their order. */
 import { type ServerDuplexStream, status, type UntypedServiceImplementation } from "@grpc/grpc-js";
-import { COMPACTED, DONE, FORBIDDEN, KEY_TOO_LARGE, UNREACHABLE } from "../../../core/reasons";
-import type { Backend } from "../backend";
-import { failureOf, toFailure } from "../failure";
-import type { Present } from "../feeds/feed";
-import type { Span } from "../feeds/span";
-import type { WatchRequest } from "../messages";
-import { Quota } from "../quota";
-import { OneWatch, type Terms, termsOf } from "./one-watch";
-import { WatchSender } from "./watch-sender";
+import { COMPACTED, DONE, FORBIDDEN, KEY_TOO_LARGE, UNREACHABLE } from "../../../core/reasons.ts";
+import type { Backend } from "../backend.ts";
+import { failureOf, toFailure } from "../failure.ts";
+import type { Present } from "../feeds/feed.ts";
+import type { Span } from "../feeds/span.ts";
+import type { WatchRequest } from "../messages.ts";
+import { Quota } from "../quota.ts";
+import { OneWatch, type Terms, termsOf } from "./one-watch.ts";
+import { WatchSender } from "./watch-sender.ts";
 
 /** The number of a watch that was refused, and of an answer about all watches of a stream. */
 const NO_WATCH = -1;

@@ -1,5 +1,5 @@
 /** Boards whose program stops them at each boot, so that they never elect a leader. */
-import { Refusal } from "../../../platform/node/refusal";
+import { Refusal } from "../../../platform/node/refusal.ts";
 
 /** What a board prints before it restarts, and the stack below it (host/emulator/application-lines.ts). */
 const CRASH = /^(uncaught exception|engine: )/;

@@ -1,5 +1,5 @@
 /** The boards' console lines, shortened for people who do not know Raft. */
-import { isBootLine } from "../../emulator/application-lines";
+import { isBootLine } from "../../emulator/application-lines.ts";
 
 /** Events (core/text/event-text.ts) that other events explain better, or that matter only to experts. */
 const UNTOLD: readonly RegExp[] = [

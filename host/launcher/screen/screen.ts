@@ -1,15 +1,15 @@
 /** The screen of `npm start`: the state of each member, recent events, and commands to type next. */
 
 import { styleText } from "node:util";
-import { LEADER } from "../../../core/raft/data/role";
-import type { StatusAnswer } from "../../../platform/node/client/client";
-import type { Endpoint } from "../../../platform/node/drivers/network";
-import { STATUS_COLUMNS } from "../../admin/status-table";
-import type { PinLevels } from "../../emulator/application-lines";
-import type { MemberState } from "../../emulator/state";
-import { consolePath, consolesIn } from "../../emulator/terminal";
-import { IS_INSTALLED } from "../../paths";
-import { quoted } from "../../terminal/help";
+import { LEADER } from "../../../core/raft/data/role.ts";
+import type { StatusAnswer } from "../../../platform/node/client/client.ts";
+import type { Endpoint } from "../../../platform/node/drivers/network.ts";
+import { STATUS_COLUMNS } from "../../admin/status-table.ts";
+import type { PinLevels } from "../../emulator/application-lines.ts";
+import type { MemberState } from "../../emulator/state.ts";
+import { consolePath, consolesIn } from "../../emulator/terminal.ts";
+import { IS_INSTALLED } from "../../paths.ts";
+import { quoted } from "../../terminal/help.ts";
 
 export interface MemberView extends Endpoint {
 	readonly state: MemberState;

@@ -1,5 +1,5 @@
 /** Boards that cannot use the content of their flash: they answer only status requests, and never vote. */
-import { Refusal } from "../../../platform/node/refusal";
+import { Refusal } from "../../../platform/node/refusal.ts";
 
 /** The console line of such a board (firmware/board/board.ts, and firmware/qemu-node.ts). */
 const LINE = /^(?:node answers its status only|journal): ([A-Z_]+)\b/;

@@ -1,16 +1,16 @@
 /** Watches a running cluster: asks each member for its status regularly, and records events. */
-import { UNREACHABLE } from "../../../core/reasons";
-import { refusal } from "../../../platform/node/client/answers";
-import { BalsaClient, type StatusAnswer } from "../../../platform/node/client/client";
-import { applicationText } from "../../emulator/application-lines";
-import type { Cluster } from "../../emulator/cluster";
-import { keyOf } from "../../emulator/cluster-key";
-import { pause } from "../../emulator/expect";
-import type { Member } from "../../emulator/member";
-import type { MemberState } from "../../emulator/state";
-import { inert } from "../../terminal/terminal-text";
-import { inPlainWords } from "./plain-words";
-import type { MemberView } from "./screen";
+import { UNREACHABLE } from "../../../core/reasons.ts";
+import { refusal } from "../../../platform/node/client/answers.ts";
+import { BalsaClient, type StatusAnswer } from "../../../platform/node/client/client.ts";
+import { applicationText } from "../../emulator/application-lines.ts";
+import type { Cluster } from "../../emulator/cluster.ts";
+import { keyOf } from "../../emulator/cluster-key.ts";
+import { pause } from "../../emulator/expect.ts";
+import type { Member } from "../../emulator/member.ts";
+import type { MemberState } from "../../emulator/state.ts";
+import { inert } from "../../terminal/terminal-text.ts";
+import { inPlainWords } from "./plain-words.ts";
+import type { MemberView } from "./screen.ts";
 
 const ASK_EACH_MS = 500;
 const ANSWER_MS = 1500;

@@ -1,9 +1,9 @@
 /** The top of the page: what it shows, what else it can show, and how to pass it on. */
 import { useRef } from "preact/hooks";
-import { commandOf } from "../../../sim/options/command";
-import { linkText, PLAYGROUND } from "../../../sim/stream/link";
-import { TITLES } from "../../../sim/stream/titles";
-import type { Player, Props } from "./player";
+import { commandOf } from "../../../sim/options/command.ts";
+import { linkText, PLAYGROUND } from "../../../sim/stream/link.ts";
+import { TITLES } from "../../../sim/stream/titles.ts";
+import type { Player, Props } from "./player.ts";
 
 async function copy(player: Player, text: string): Promise<void> {
 	try {

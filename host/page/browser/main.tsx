@@ -1,8 +1,8 @@
 /** Starts the page: its link, its keys, and its frames. */
 import { render } from "preact";
-import { PALETTE, type PaletteFault } from "../../../sim/options/palette";
-import { Page } from "./page";
-import { Player } from "./player";
+import { PALETTE, type PaletteFault } from "../../../sim/options/palette.ts";
+import { Page } from "./page.tsx";
+import { Player } from "./player.ts";
 
 /** A hidden page gets no frames. Its time must not jump when it is shown again. */
 const FRAME_MS_MAX = 250;

@@ -1,17 +1,17 @@
 /** The whole page at one moment. */
 import type { ComponentChildren } from "preact";
-import { Caption, Header } from "./header";
-import { Charts } from "./panes/charts";
-import { Feed } from "./panes/feed";
-import { Flashes } from "./panes/flashes";
-import { Keys } from "./panes/keys";
-import { Lamps } from "./panes/lamps";
-import { Logs } from "./panes/logs";
-import { Palette } from "./panes/palette";
-import { Ring } from "./panes/ring";
-import type { Props } from "./player";
-import { Time } from "./time";
-import { count } from "./words";
+import { Caption, Header } from "./header.tsx";
+import { Charts } from "./panes/charts.tsx";
+import { Feed } from "./panes/feed.tsx";
+import { Flashes } from "./panes/flashes.tsx";
+import { Keys } from "./panes/keys.tsx";
+import { Lamps } from "./panes/lamps.tsx";
+import { Logs } from "./panes/logs.tsx";
+import { Palette } from "./panes/palette.tsx";
+import { Ring } from "./panes/ring.tsx";
+import type { Props } from "./player.ts";
+import { Time } from "./time.tsx";
+import { count } from "./words.ts";
 
 function Pane({ children, name, title }: { name: string; title: string; children: ComponentChildren }) {
 	return (

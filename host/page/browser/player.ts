@@ -1,8 +1,8 @@
 /** The state of the page: which stream it shows, at which moment, and how its time moves. */
-import type { PaletteFault } from "../../../sim/options/palette";
-import { linkText, PLAYGROUND, parseLink, type Source } from "../../../sim/stream/link";
-import { openStream, strikeLive } from "./sources";
-import { Timeline } from "./timeline";
+import type { PaletteFault } from "../../../sim/options/palette.ts";
+import { linkText, PLAYGROUND, parseLink, type Source } from "../../../sim/stream/link.ts";
+import { openStream, strikeLive } from "./sources.ts";
+import { Timeline } from "./timeline.ts";
 
 /** The build puts the commit's name here. */
 declare const COMMIT: string;

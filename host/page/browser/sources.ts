@@ -1,7 +1,7 @@
 /** Where a stream comes from: a worker with the simulator, or `balsa view`. */
-import type { PaletteFault } from "../../../sim/options/palette";
-import type { Source } from "../../../sim/stream/link";
-import type { StreamEvent } from "../../../sim/stream/stream";
+import type { PaletteFault } from "../../../sim/options/palette.ts";
+import type { Source } from "../../../sim/stream/link.ts";
+import type { StreamEvent } from "../../../sim/stream/stream.ts";
 
 const NO_SERVER = "`balsa view` does not answer to this link. Start it again, and open the link that it prints.";
 

@@ -1,6 +1,6 @@
 /** The controls of time. */
-import { type Props, SPEEDS } from "./player";
-import { seconds } from "./words";
+import { type Props, SPEEDS } from "./player.ts";
+import { seconds } from "./words.ts";
 
 const ICONS = {
 	"Step back": "M3 3h2v10H3zM13 3v10L6 8z",

@@ -1,5 +1,5 @@
 /** Keeps a stream in one sorted track for each state and type, so that any moment costs a few binary searches. */
-import { type EventOf, type EventType, KEPT_EVENTS, type StreamEvent, trackOf } from "../../../sim/stream/stream";
+import { type EventOf, type EventType, KEPT_EVENTS, type StreamEvent, trackOf } from "../../../sim/stream/stream.ts";
 
 /** With more events than this, the timeline forgets the older half of its time. */
 const EVENTS_MAX = 400_000;

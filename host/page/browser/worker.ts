@@ -1,8 +1,8 @@
 /** Runs the real core in the real simulator, beside the page's own thread. */
 
-import { record } from "../../../sim/stories/record";
-import type { Simulated } from "../../../sim/stream/link";
-import type { StreamEvent } from "../../../sim/stream/stream";
+import { record } from "../../../sim/stories/record.ts";
+import type { Simulated } from "../../../sim/stream/link.ts";
+import type { StreamEvent } from "../../../sim/stream/stream.ts";
 
 /** The page takes so many events between two frames. */
 const BATCH_EVENTS = 1000;

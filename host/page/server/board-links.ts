@@ -2,16 +2,16 @@
 import { randomBytes } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { renderUnicodeCompact } from "uqr";
-import { LINKS_KEY, type State, tokensOf } from "../../../application/page/protocol";
-import { DONE, KEY_NOT_FOUND } from "../../../core/reasons";
-import { clientKey } from "../../../core/secure/keys";
-import { inert } from "../../../firmware/board/text";
-import type { BalsaClient } from "../../../platform/node/client/client";
-import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
-import { type ConnectionOptions, meetMembers } from "../../connect/connection";
-import { control } from "../../connect/control";
-import type { Target } from "../../connect/target";
-import { failureOf, refused } from "../../terminal/exit";
+import { LINKS_KEY, type State, tokensOf } from "../../../application/page/protocol.ts";
+import { DONE, KEY_NOT_FOUND } from "../../../core/reasons.ts";
+import { clientKey } from "../../../core/secure/keys.ts";
+import { inert } from "../../../firmware/board/text.ts";
+import type { BalsaClient } from "../../../platform/node/client/client.ts";
+import { NODE_CIPHER } from "../../../platform/node/drivers/cipher.ts";
+import { type ConnectionOptions, meetMembers } from "../../connect/connection.ts";
+import { control } from "../../connect/control.ts";
+import type { Target } from "../../connect/target.ts";
+import { failureOf, refused } from "../../terminal/exit.ts";
 
 const SALT_BYTES = 12;
 const NO_PAGE_ADVICE = "Call servePage in the program (docs/page.md).";

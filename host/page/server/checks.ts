@@ -1,7 +1,7 @@
 /** The invariants that statuses can show. They are samples: the simulator checks after every event. */
-import { LEADER } from "../../../core/raft/data/role";
-import type { Status } from "../../../platform/node/client/client";
-import type { Emit, Lamp, TermRun } from "../../../sim/stream/stream";
+import { LEADER } from "../../../core/raft/data/role.ts";
+import type { Status } from "../../../platform/node/client/client.ts";
+import type { Emit, Lamp, TermRun } from "../../../sim/stream/stream.ts";
 
 const FACTS_MAX = 4096;
 

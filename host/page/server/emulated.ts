@@ -1,14 +1,14 @@
 /** What only emulated boards offer, through their launcher: datagrams, consoles, flash, pins, and the palette. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { Refusal } from "../../../platform/node/refusal";
-import { LOSS_PERCENT, PALETTE, PAUSE_MS, type PaletteFault, victimOf } from "../../../sim/options/palette";
-import type { DatagramKind, Emit, TermRun } from "../../../sim/stream/stream";
-import { control } from "../../connect/control";
-import { applicationText, type PinLevels } from "../../emulator/application-lines";
-import { writeTornByte } from "../../emulator/flash-file";
-import type { MemberRecord } from "../../emulator/state";
-import type { TappedDatagram, TapReply } from "../../emulator/tap";
-import { type FlashContent, flipBit, readFlash } from "./flash-file";
+import { Refusal } from "../../../platform/node/refusal.ts";
+import { LOSS_PERCENT, PALETTE, PAUSE_MS, type PaletteFault, victimOf } from "../../../sim/options/palette.ts";
+import type { DatagramKind, Emit, TermRun } from "../../../sim/stream/stream.ts";
+import { control } from "../../connect/control.ts";
+import { applicationText, type PinLevels } from "../../emulator/application-lines.ts";
+import { writeTornByte } from "../../emulator/flash-file.ts";
+import type { MemberRecord } from "../../emulator/state.ts";
+import type { TappedDatagram, TapReply } from "../../emulator/tap.ts";
+import { type FlashContent, flipBit, readFlash } from "./flash-file.ts";
 
 /** QEMU cannot change the rate of a clock. The board's clock stands still this long instead. */
 const FREEZE_MS = 1000;

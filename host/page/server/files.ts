@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
-import { buildSite, SITE_FOLDER } from "../../build/site-files";
+import { buildSite, SITE_FOLDER } from "../../build/site-files.ts";
 
 const TYPES = {
 	"index.html": "text/html",

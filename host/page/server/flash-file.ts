@@ -1,17 +1,17 @@
 /** Looks into the flash file of an emulated board. */
 import { closeSync, openSync, readSync, writeSync } from "node:fs";
-import { openJournal } from "../../../core/journal/boot/open";
-import type { Journal } from "../../../core/journal/journal";
-import { RECORD_HEADER_BYTES } from "../../../core/journal/medium/layout";
-import { UNFORMATTED } from "../../../core/journal/status";
-import { homeErases, windowErases } from "../../../core/journal/wear";
-import { SECTOR_BYTES } from "../../../platform/node/drivers/flash";
-import { profileOfFile } from "../../../platform/node/member/profile";
-import { Refusal } from "../../../platform/node/refusal";
-import { recordsOf } from "../../../sim/faults/rot-strikes";
-import { MemoryFlash } from "../../../sim/flash/memory-flash";
-import type { FlashView, TermRun } from "../../../sim/stream/stream";
-import { placesOf, runsOf } from "../../../sim/stream/views";
+import { openJournal } from "../../../core/journal/boot/open.ts";
+import type { Journal } from "../../../core/journal/journal.ts";
+import { RECORD_HEADER_BYTES } from "../../../core/journal/medium/layout.ts";
+import { UNFORMATTED } from "../../../core/journal/status.ts";
+import { homeErases, windowErases } from "../../../core/journal/wear.ts";
+import { SECTOR_BYTES } from "../../../platform/node/drivers/flash.ts";
+import { profileOfFile } from "../../../platform/node/member/profile.ts";
+import { Refusal } from "../../../platform/node/refusal.ts";
+import { recordsOf } from "../../../sim/faults/rot-strikes.ts";
+import { MemoryFlash } from "../../../sim/flash/memory-flash.ts";
+import type { FlashView, TermRun } from "../../../sim/stream/stream.ts";
+import { placesOf, runsOf } from "../../../sim/stream/views.ts";
 
 /** Recovers the journal from a copy of the file. */
 function recover(path: string): { flash: MemoryFlash; journal: Journal | undefined } {

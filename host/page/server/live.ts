@@ -1,16 +1,16 @@
 /** Turns a running cluster into the stream. It only reads, with the rights of its client. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { Configuration } from "../../../core/configuration";
-import { LEADER } from "../../../core/raft/data/role";
-import { DONE, isRefusal, reasonName } from "../../../core/reasons";
-import { STATUS_AGE_UNKNOWN } from "../../../core/wire/status";
-import { type BalsaClient, withPrefix } from "../../../platform/node/client/client";
-import { DARK, type Emit, type EventOf, type NodeView, type StreamEvent } from "../../../sim/stream/stream";
-import { roleOf, textOf } from "../../../sim/stream/views";
-import { ClusterLog } from "../../admin/events";
-import type { Target } from "../../connect/target";
-import { Checks } from "./checks";
-import { Emulated } from "./emulated";
+import { Configuration } from "../../../core/configuration.ts";
+import { LEADER } from "../../../core/raft/data/role.ts";
+import { DONE, isRefusal, reasonName } from "../../../core/reasons.ts";
+import { STATUS_AGE_UNKNOWN } from "../../../core/wire/status.ts";
+import { type BalsaClient, withPrefix } from "../../../platform/node/client/client.ts";
+import { DARK, type Emit, type EventOf, type NodeView, type StreamEvent } from "../../../sim/stream/stream.ts";
+import { roleOf, textOf } from "../../../sim/stream/views.ts";
+import { ClusterLog } from "../../admin/events.ts";
+import type { Target } from "../../connect/target.ts";
+import { Checks } from "./checks.ts";
+import { Emulated } from "./emulated.ts";
 
 const BATCH_MS = 200;
 const STATUS_MS = 400;

@@ -1,8 +1,8 @@
 /** Shows a run of the simulator in the user's browser. */
 import { spawn } from "node:child_process";
-import type { Overrides } from "../../../sim/options/options";
-import { linkText } from "../../../sim/stream/link";
-import { ViewServer } from "./server";
+import type { Overrides } from "../../../sim/options/options.ts";
+import { linkText } from "../../../sim/stream/link.ts";
+import { ViewServer } from "./server.ts";
 
 export function openSeed(seed: number, overrides: Overrides): Promise<void> {
 	return openPage(linkText({ source: { seed, overrides } }));

@@ -1,16 +1,16 @@
 /** Answers the overview page. It asks the cluster only while a page asks. */
 
-import { EVENTS } from "../../../application/events/lines";
-import { checkCommand, recordedJob } from "../../../application/page/entity";
-import { EXCLUDING, isHidden, leaseIdBound, waiterRange } from "../../../core/client/keys";
-import { DONE, FORBIDDEN } from "../../../core/reasons";
-import type { Problem } from "../../../core/wire/problems";
-import { type BalsaClient, type Pair, type RangeAnswer, withPrefix } from "../../../platform/node/client/client";
-import { nextKey } from "../../../platform/node/client/data";
-import type { Target } from "../../connect/target";
-import { eventLinesAmong } from "../../entities/events";
-import { Health, listOf } from "../../entities/health";
-import { frontOf, type Job, jobsOf, Leases } from "../../entities/jobs";
+import { EVENTS } from "../../../application/events/lines.ts";
+import { checkCommand, recordedJob } from "../../../application/page/entity.ts";
+import { EXCLUDING, isHidden, leaseIdBound, waiterRange } from "../../../core/client/keys.ts";
+import { DONE, FORBIDDEN } from "../../../core/reasons.ts";
+import type { Problem } from "../../../core/wire/problems.ts";
+import { type BalsaClient, type Pair, type RangeAnswer, withPrefix } from "../../../platform/node/client/client.ts";
+import { nextKey } from "../../../platform/node/client/data.ts";
+import type { Target } from "../../connect/target.ts";
+import { eventLinesAmong } from "../../entities/events.ts";
+import { Health, listOf } from "../../entities/health.ts";
+import { frontOf, type Job, jobsOf, Leases } from "../../entities/jobs.ts";
 import {
 	type BoardsReply,
 	boardNamesAmong,
@@ -19,14 +19,14 @@ import {
 	entitiesAmong,
 	type KeyRow,
 	type KeysReply,
-} from "../../entities/model";
-import { isOwnKey, isPageOrAlertsKey, isRecord } from "../../entities/own-keys";
-import { type PutOptions, Writer } from "../../entities/writer";
-import { failureOf, refused } from "../../terminal/exit";
-import { textOf } from "../../terminal/parse";
-import { escaped } from "../../terminal/terminal-text";
-import { applicationOutputs } from "./emulated";
-import { type Range, scan } from "./scan";
+} from "../../entities/model.ts";
+import { isOwnKey, isPageOrAlertsKey, isRecord } from "../../entities/own-keys.ts";
+import { type PutOptions, Writer } from "../../entities/writer.ts";
+import { failureOf, refused } from "../../terminal/exit.ts";
+import { textOf } from "../../terminal/parse.ts";
+import { escaped } from "../../terminal/terminal-text.ts";
+import { applicationOutputs } from "./emulated.ts";
+import { type Range, scan } from "./scan.ts";
 
 type Keys = Omit<KeysReply, "mayWrite">;
 type Known = Pick<Keys, "keys" | "jobs" | "entities" | "events" | "readMs">;

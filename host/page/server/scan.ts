@@ -1,6 +1,6 @@
 /** Reads many small ranges of keys with few requests. */
-import type { Pair } from "../../../platform/node/client/client";
-import { nextKey } from "../../../platform/node/client/data";
+import type { Pair } from "../../../platform/node/client/client.ts";
+import { nextKey } from "../../../platform/node/client/data.ts";
 
 export type Range = readonly [from: Uint8Array, to: Uint8Array];
 type ReadPage = (...range: Range) => Promise<{ readonly more: boolean; readonly pairs: readonly Pair[] }>;

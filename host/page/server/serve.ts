@@ -1,17 +1,17 @@
 /** `balsa view`: serves the page of a cluster, and prints the links to it. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { renderUnicodeCompact } from "uqr";
-import type { BalsaClient } from "../../../platform/node/client/client";
-import { type ConnectionOptions, withAwaitedClient, withClient } from "../../connect/connection";
-import type { Target } from "../../connect/target";
-import { entitiesOf } from "../../entities/entities-file";
-import { refused, usage } from "../../terminal/exit";
-import type { Output } from "../../terminal/output";
-import { setInput } from "./emulated";
-import { Live } from "./live";
-import { Overview } from "./overview";
-import { newToken, ViewServer } from "./server";
-import { reachable, tokensIn } from "./share";
+import type { BalsaClient } from "../../../platform/node/client/client.ts";
+import { type ConnectionOptions, withAwaitedClient, withClient } from "../../connect/connection.ts";
+import type { Target } from "../../connect/target.ts";
+import { entitiesOf } from "../../entities/entities-file.ts";
+import { refused, usage } from "../../terminal/exit.ts";
+import type { Output } from "../../terminal/output.ts";
+import { setInput } from "./emulated.ts";
+import { Live } from "./live.ts";
+import { Overview } from "./overview.ts";
+import { newToken, ViewServer } from "./server.ts";
+import { reachable, tokensIn } from "./share.ts";
 
 export interface ViewOptions extends ConnectionOptions {
 	listen?: string;

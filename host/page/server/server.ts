@@ -7,11 +7,11 @@ import { randomBytes, timingSafeEqual } from "node:crypto";
 import { once } from "node:events";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
-import { isPaletteFault, type PaletteFault } from "../../../sim/options/palette";
-import { KEPT_EVENTS, type StreamEvent, trackOf } from "../../../sim/stream/stream";
-import { KEYS_FRESH_MS, type KeysReply } from "../../entities/model";
-import { pageFiles } from "./files";
-import type { Overview } from "./overview";
+import { isPaletteFault, type PaletteFault } from "../../../sim/options/palette.ts";
+import { KEPT_EVENTS, type StreamEvent, trackOf } from "../../../sim/stream/stream.ts";
+import { KEYS_FRESH_MS, type KeysReply } from "../../entities/model.ts";
+import { pageFiles } from "./files.ts";
+import type { Overview } from "./overview.ts";
 
 const LOOPBACK = "127.0.0.1:0";
 /** A new viewer gets so many events of the past. */

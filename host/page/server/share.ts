@@ -1,10 +1,10 @@
 /** The links of `balsa view --share`. They last as long as their file, and have an address that a phone can reach. */
 import { isIPv4 } from "node:net";
 import { networkInterfaces } from "node:os";
-import { bytesWriter, writeWhole } from "../../../platform/node/files/durable-file";
-import { readJson } from "../../system/text-file";
-import { refused } from "../../terminal/exit";
-import { newToken } from "./server";
+import { bytesWriter, writeWhole } from "../../../platform/node/files/durable-file.ts";
+import { readJson } from "../../system/text-file.ts";
+import { refused } from "../../terminal/exit.ts";
+import { newToken } from "./server.ts";
 
 interface Tokens {
 	readonly read: string;

@@ -1,6 +1,6 @@
 /** What simulated chips share: the time, and the Wi-Fi router. */
-import { Random } from "../../../sim/random";
-import { SIMPLE } from "./timing";
+import { Random } from "../../../sim/random.ts";
+import { SIMPLE } from "./timing.ts";
 
 export interface Datagram {
 	readonly from: number;

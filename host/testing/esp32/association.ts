@@ -1,6 +1,6 @@
 /** What the Wi-Fi driver of a simulated chip does about its access point: it scans, joins, and notices a loss. */
-import { CONNECTED, CONNECTING, IDLE } from "../../../platform/moddable/backoff";
-import type { Air, Router } from "./air";
+import { CONNECTED, CONNECTING, IDLE } from "../../../platform/moddable/backoff.ts";
+import type { Air, Router } from "./air.ts";
 
 const ASSOCIATED = 400;
 /** A scan of all channels spends a twentieth of its time on each of the first ones, and ends on the last. */

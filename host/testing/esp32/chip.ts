@@ -1,30 +1,30 @@
 /** A simulated ESP32 that runs the real firmware. Its power can fail in the middle of any write to flash or settings. */
 
-import type { Poster } from "../../../application/alerts/post";
-import type { Limits } from "../../../core/limits";
-import { FIRMWARE_RUNNING } from "../../../core/ports";
-import { atOnce } from "../../../core/slices";
-import { RESET_DEEP_SLEEP, RESET_POWER_ON, RESET_SOFTWARE, RESET_TASK_WATCHDOG } from "../../../core/text/resets";
-import type { AbortHook } from "../../../firmware/board/abort";
-import { formatMember } from "../../../firmware/board/format";
-import { parseKey } from "../../../firmware/board/key";
-import { NEW_BOARD, Settings } from "../../../firmware/board/settings";
+import type { Poster } from "../../../application/alerts/post.ts";
+import type { Limits } from "../../../core/limits.ts";
+import { FIRMWARE_RUNNING } from "../../../core/ports.ts";
+import { atOnce } from "../../../core/slices.ts";
+import { RESET_DEEP_SLEEP, RESET_POWER_ON, RESET_SOFTWARE, RESET_TASK_WATCHDOG } from "../../../core/text/resets.ts";
+import type { AbortHook } from "../../../firmware/board/abort.ts";
+import { formatMember } from "../../../firmware/board/format.ts";
+import { parseKey } from "../../../firmware/board/key.ts";
+import { NEW_BOARD, Settings } from "../../../firmware/board/settings.ts";
 import type * as Natives from "../../../platform/moddable/natives";
 import type * as Page from "../../../platform/moddable/page/natives";
 import type * as Sleep from "../../../platform/moddable/sleep/natives";
-import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
-import { PARTITION_BYTES } from "../../../platform/node/drivers/flash";
-import type { SimulatedOutputs } from "../../../platform/simulated/outputs";
-import { SimulatedTimeServer } from "../../../platform/simulated/time-server";
-import { Timers } from "../../../platform/simulated/timers";
-import { PowerCut } from "../../../sim/flash/memory-flash";
-import { cutsErase, SimulatedFlash, TORN_FAULTS } from "../../../sim/flash/simulated-flash";
-import { Random } from "../../../sim/random";
-import { type Air, type Datagram, TICK_MS } from "./air";
-import { type FirmwareName, type Modules, startFirmware } from "./firmware";
-import { NvsPages } from "./nvs";
-import { PostServer } from "./posts";
-import { Radio } from "./radio";
+import { NODE_CIPHER } from "../../../platform/node/drivers/cipher.ts";
+import { PARTITION_BYTES } from "../../../platform/node/drivers/flash.ts";
+import type { SimulatedOutputs } from "../../../platform/simulated/outputs.ts";
+import { SimulatedTimeServer } from "../../../platform/simulated/time-server.ts";
+import { Timers } from "../../../platform/simulated/timers.ts";
+import { PowerCut } from "../../../sim/flash/memory-flash.ts";
+import { cutsErase, SimulatedFlash, TORN_FAULTS } from "../../../sim/flash/simulated-flash.ts";
+import { Random } from "../../../sim/random.ts";
+import { type Air, type Datagram, TICK_MS } from "./air.ts";
+import { type FirmwareName, type Modules, startFirmware } from "./firmware.ts";
+import { NvsPages } from "./nvs.ts";
+import { PostServer } from "./posts.ts";
+import { Radio } from "./radio.ts";
 
 /** As in console.c. */
 const INPUT_BYTES = 1024;

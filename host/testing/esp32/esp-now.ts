@@ -1,6 +1,6 @@
 /** ESP-NOW on a simulated chip: frames that take air time, a send queue that fills, and the natives of radio.c. */
-import { type Air, TICK_MS } from "./air";
-import type { Association } from "./association";
+import { type Air, TICK_MS } from "./air.ts";
+import type { Association } from "./association.ts";
 
 const EVERYBODY = "ffffffffffff";
 const FRAME_BYTES_MAX = 1470;

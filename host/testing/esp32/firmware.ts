@@ -4,7 +4,7 @@ import { basename, join } from "node:path";
 import { compileFunction } from "node:vm";
 import { buildSync } from "esbuild";
 import { FOR_NODE, withConstants } from "../../build/for-node.mjs";
-import { ROOT } from "../../paths";
+import { ROOT } from "../../paths.ts";
 
 /** By the last part of their names. */
 export type Modules = Readonly<Record<string, unknown>>;

@@ -1,9 +1,9 @@
 /** The TCP port of a simulated chip, as platform/moddable/page/page-port.c. Its clients are objects of the test. */
 import { gzipSync } from "node:zlib";
-import { LINE_BYTES } from "../../../application/page/http";
-import { CONNECTIONS, ENDED, FREE, TAKEN } from "../../../application/page/server";
+import { LINE_BYTES } from "../../../application/page/http.ts";
+import { CONNECTIONS, ENDED, FREE, TAKEN } from "../../../application/page/server.ts";
 import type * as Page from "../../../platform/moddable/page/natives";
-import { boardPage } from "../../build/site-files";
+import { boardPage } from "../../build/site-files.ts";
 
 /** What the driver takes in one call at most. */
 const WRITE_BYTES_MAX = 2 * 1436;

@@ -1,5 +1,5 @@
 /** The natives of platform/moddable/alerts on a simulated chip. They record the posts, and send nothing. */
-import { NO_CONNECTION, NO_STATUS, type Post, type Poster, UNDER_WAY } from "../../../application/alerts/post";
+import { NO_CONNECTION, NO_STATUS, type Post, type Poster, UNDER_WAY } from "../../../application/alerts/post.ts";
 
 /** A handshake and a request. */
 const POST_MS = 2500;

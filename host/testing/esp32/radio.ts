@@ -1,10 +1,10 @@
 /** The Wi-Fi interface and the sockets of a simulated chip, for one boot. */
-import { CONNECTED } from "../../../platform/moddable/backoff";
-import { addressNumber } from "../../../platform/node/drivers/network";
-import type { Air, Datagram } from "./air";
-import { Association } from "./association";
-import { EspNow } from "./esp-now";
-import { PagePort } from "./page-port";
+import { CONNECTED } from "../../../platform/moddable/backoff.ts";
+import { addressNumber } from "../../../platform/node/drivers/network.ts";
+import type { Air, Datagram } from "./air.ts";
+import { Association } from "./association.ts";
+import { EspNow } from "./esp-now.ts";
+import { PagePort } from "./page-port.ts";
 
 export const MDNS_GROUP = addressNumber("224.0.0.251");
 export const MDNS_PORT = 5353;

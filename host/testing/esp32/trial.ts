@@ -1,9 +1,9 @@
 /** The natives of updates on a simulated board, together with the verdict that `balsa update` would give on its trial. */
-import { FIRMWARE_PHASE, PHASE_CONFIRMED, PHASE_ON_TRIAL } from "../../../core/ports";
-import { PROGRAM_ENDED } from "../../../core/wire/records";
-import type { Supervisor } from "../../../firmware/application/supervisor";
-import type { Timers } from "../../../platform/simulated/timers";
-import { isMistake, TRIAL_SECONDS } from "../../admin/update/verdict";
+import { FIRMWARE_PHASE, PHASE_CONFIRMED, PHASE_ON_TRIAL } from "../../../core/ports.ts";
+import { PROGRAM_ENDED } from "../../../core/wire/records.ts";
+import type { Supervisor } from "../../../firmware/application/supervisor.ts";
+import type { Timers } from "../../../platform/simulated/timers.ts";
+import { isMistake, TRIAL_SECONDS } from "../../admin/update/verdict.ts";
 
 /** As platform/native/update.c waits before a restart, and for the confirmation of an image. */
 const RESTART_MS = 100;

@@ -1,11 +1,11 @@
 /** Lets the boards run without faults, and measures what a program uses up over time: flash, room in the store, memory. */
-import { ERASES_MAX, windowErases } from "../../../core/journal/wear";
-import { capacityBytes } from "../../../core/store/capacity";
-import type { Store } from "../../../core/store/store";
-import type { Boards } from "../boards";
-import { mayBoundMemory, mayBoundStore } from "../usage/bounds";
-import { DAY_MS, duration, HOUR_MS, YEAR_MS } from "./duration";
-import type { Stage } from "./stage";
+import { ERASES_MAX, windowErases } from "../../../core/journal/wear.ts";
+import { capacityBytes } from "../../../core/store/capacity.ts";
+import type { Store } from "../../../core/store/store.ts";
+import type { Boards } from "../boards.ts";
+import { mayBoundMemory, mayBoundStore } from "../usage/bounds.ts";
+import { DAY_MS, duration, HOUR_MS, YEAR_MS } from "./duration.ts";
+import type { Stage } from "./stage.ts";
 
 /** A program without timers shows within this time whether it writes by itself. */
 const SHORT_MS = 60_000;

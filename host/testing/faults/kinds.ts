@@ -1,8 +1,8 @@
 /** The faults of `tryFaults`. Each does something to the boards, and lets time pass. */
-import type { Random } from "../../../sim/random";
-import type { Board } from "../board";
-import { seconds } from "./duration";
-import { LEASE_MS, type Stage } from "./stage";
+import type { Random } from "../../../sim/random.ts";
+import type { Board } from "../board.ts";
+import { seconds } from "./duration.ts";
+import { LEASE_MS, type Stage } from "./stage.ts";
 
 export type Fault = (stage: Stage, random: Random) => Promise<void>;
 

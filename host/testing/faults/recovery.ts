@@ -1,8 +1,8 @@
 /** Tells whether the boards have had their time to recover from the last fault. */
-import type { Board } from "../board";
-import type { Boards } from "../boards";
-import { isJoined } from "../network";
-import { HOUR_MS } from "./duration";
+import type { Board } from "../board.ts";
+import type { Boards } from "../boards.ts";
+import { isJoined } from "../network.ts";
+import { HOUR_MS } from "./duration.ts";
 
 /** A client board that sleeps for longer, or wakes without joining the network, is no longer waited for. */
 const CLIENT_MS_MAX = HOUR_MS;

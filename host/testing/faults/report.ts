@@ -1,8 +1,8 @@
 /** Adds up the runs of `tryFaults`, and describes them. */
-import type { Boards } from "../boards";
-import { kindOf, type TimerKind } from "../usage/usage";
-import { type Costs, YEARS_MAX } from "./calm";
-import { duration, YEAR_MS } from "./duration";
+import type { Boards } from "../boards.ts";
+import { kindOf, type TimerKind } from "../usage/usage.ts";
+import { type Costs, YEARS_MAX } from "./calm.ts";
+import { duration, YEAR_MS } from "./duration.ts";
 
 /** The result of `tryFaults`: what the runs have exercised, and what the program costs. */
 export interface FaultReport extends Costs {

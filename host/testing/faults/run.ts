@@ -1,12 +1,12 @@
 /** One run of `tryFaults`: its plan, and the search for the fewest faults that a failure needs. */
-import { Random } from "../../../sim/random";
-import { Boards, type BoardsOptions, isRealistic, type Programs, Warning } from "../boards";
-import { type Costs, checkWorkload, measureCosts } from "./calm";
-import { duration, HOUR_MS } from "./duration";
-import { type Fault, KINDS, LOST_ANSWER, ROUTER_OUTAGE, TAKEOVER } from "./kinds";
-import { followTimers, pending } from "./slow";
-import { Interruption, Stage, type StageOptions } from "./stage";
-import { hurries, laterTour, type Tours, tour, type Wait } from "./tour";
+import { Random } from "../../../sim/random.ts";
+import { Boards, type BoardsOptions, isRealistic, type Programs, Warning } from "../boards.ts";
+import { type Costs, checkWorkload, measureCosts } from "./calm.ts";
+import { duration, HOUR_MS } from "./duration.ts";
+import { type Fault, KINDS, LOST_ANSWER, ROUTER_OUTAGE, TAKEOVER } from "./kinds.ts";
+import { followTimers, pending } from "./slow.ts";
+import { Interruption, Stage, type StageOptions } from "./stage.ts";
+import { hurries, laterTour, type Tours, tour, type Wait } from "./tour.ts";
 
 const FAULTS = 6;
 /** A longer plan is not shrunk, because each of its faults would cost another run. */

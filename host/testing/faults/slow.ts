@@ -1,9 +1,9 @@
 /** Steps that wait for what a program does only after minutes or hours, and aim faults at those moments. */
-import type { Random } from "../../../sim/random";
-import type { Board } from "../board";
-import type { TimerKind } from "../usage/usage";
-import { cutOff, type Fault, leaseOf, overLease, powerCut, strike, TAKEOVER } from "./kinds";
-import { LEASE_MS, type Stage } from "./stage";
+import type { Random } from "../../../sim/random.ts";
+import type { Board } from "../board.ts";
+import type { TimerKind } from "../usage/usage.ts";
+import { cutOff, type Fault, leaseOf, overLease, powerCut, strike, TAKEOVER } from "./kinds.ts";
+import { LEASE_MS, type Stage } from "./stage.ts";
 
 const STEPS_MAX = 30;
 

@@ -1,15 +1,15 @@
 /** One run of `tryFaults`: lets time pass under the workload, checks the goal, and keeps the timeline. */
-import { LEASE_SECONDS } from "../../../application/job/lease";
-import { Random } from "../../../sim/random";
-import { type Bench, type Board, NoCluster } from "../board";
-import type { Boards, BoardsOptions, Rule } from "../boards";
-import { ask, unmet } from "../conditions";
-import { isJoined } from "../network";
-import type { Place } from "../usage/places";
-import { HOUR_MS, seconds } from "./duration";
-import { Recovery } from "./recovery";
-import { States } from "./states";
-import { Timeline } from "./timeline";
+import { LEASE_SECONDS } from "../../../application/job/lease.ts";
+import { Random } from "../../../sim/random.ts";
+import { type Bench, type Board, NoCluster } from "../board.ts";
+import type { Boards, BoardsOptions, Rule } from "../boards.ts";
+import { ask, unmet } from "../conditions.ts";
+import { isJoined } from "../network.ts";
+import type { Place } from "../usage/places.ts";
+import { HOUR_MS, seconds } from "./duration.ts";
+import { Recovery } from "./recovery.ts";
+import { States } from "./states.ts";
+import { Timeline } from "./timeline.ts";
 
 const STEP_MS = 100;
 /** The least and the most time between two calls of the workload. */

@@ -1,6 +1,6 @@
 /** The states of a site's outputs. A state says which pins are on, and on how many boards. */
-import type { Board } from "../board";
-import type { Boards } from "../boards";
+import type { Board } from "../board.ts";
+import type { Boards } from "../boards.ts";
 
 /** What begins later than this after a fault is no part of the recovery from that fault. */
 const LATE_MS = 15_000;

@@ -1,5 +1,5 @@
 /** What has led to a failure: every fault, the last events and inputs one by one, and the earlier ones folded. */
-import { seconds } from "./duration";
+import { seconds } from "./duration.ts";
 
 /** How many of the last lines of each sort stay unfolded. So busy inputs do not displace the programs' events. */
 const LAST = { event: 10, input: 10, analog: 4 };

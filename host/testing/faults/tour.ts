@@ -2,11 +2,11 @@
  * Takes a run through the states of its outputs, and tries each fault that matters in each of them. It waits for a
  * state, strikes, and waits again, so the wait for the next state also shows what the previous fault has done.
  */
-import type { Random } from "../../../sim/random";
-import type { Board } from "../board";
-import { cutOff, type Fault, leaseOf, overLease, powerCut, strike } from "./kinds";
-import { RECOVERY_MS, type Stage } from "./stage";
-import { isBeforeWork, type State } from "./states";
+import type { Random } from "../../../sim/random.ts";
+import type { Board } from "../board.ts";
+import { cutOff, type Fault, leaseOf, overLease, powerCut, strike } from "./kinds.ts";
+import { RECOVERY_MS, type Stage } from "./stage.ts";
+import { isBeforeWork, type State } from "./states.ts";
 
 const STRIKES_MAX = 30;
 /** No fault begins with less extra time than this, because it would outlast that time. */

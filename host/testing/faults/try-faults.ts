@@ -1,13 +1,13 @@
 /** Runs an application under faults, once for each seed, and reports the faults that a failure needs. */
 import { relative } from "node:path";
-import { checkOptions, checkRange } from "../../../application/runtime/data";
-import { Random } from "../../../sim/random";
-import { quoted } from "../../terminal/help";
-import { BOARDS_OPTIONS, isExpected, type Programs, programsOf, STRICT_ADVICE } from "../boards";
-import { mayOnlyAssert } from "../conditions";
-import type { Costs } from "./calm";
-import { DAY_MS, duration } from "./duration";
-import { type FaultReport, reportText, Totals } from "./report";
+import { checkOptions, checkRange } from "../../../application/runtime/data.ts";
+import { Random } from "../../../sim/random.ts";
+import { quoted } from "../../terminal/help.ts";
+import { BOARDS_OPTIONS, isExpected, type Programs, programsOf, STRICT_ADVICE } from "../boards.ts";
+import { mayOnlyAssert } from "../conditions.ts";
+import type { Costs } from "./calm.ts";
+import { DAY_MS, duration } from "./duration.ts";
+import { type FaultReport, reportText, Totals } from "./report.ts";
 import {
 	type Extras,
 	failsWithoutFaults,
@@ -18,9 +18,9 @@ import {
 	type RunOptions,
 	run,
 	shrunk,
-} from "./run";
-import { EXTRA_MS, messageOf } from "./stage";
-import { Thorough } from "./thorough/thorough";
+} from "./run.ts";
+import { EXTRA_MS, messageOf } from "./stage.ts";
+import { Thorough } from "./thorough/thorough.ts";
 
 const SEEDS = 20;
 /** Half a minute later, the day, the month and the year change. */

@@ -3,7 +3,7 @@
  * errors, promises and typed arrays are of the classes that the library and the test know.
  */
 import { runInNewContext } from "node:vm";
-import type { Random } from "../../../sim/random";
+import type { Random } from "../../../sim/random.ts";
 
 /** V8 has these beyond the globals of ECMAScript that XS has. */
 const ONLY_IN_V8 = ["console", "Intl", "WebAssembly"];

@@ -5,8 +5,8 @@
  */
 import { basename, dirname, extname, join } from "node:path";
 import { type Plugin, transform } from "esbuild";
-import { readModule } from "../../system/text-file";
-import { preloadedBeside } from "./manifest";
+import { readModule } from "../../system/text-file.ts";
+import { preloadedBeside } from "./manifest.ts";
 
 const ADVICE = "make it in the default export, or take the module out of `preload` in manifest.json";
 

@@ -4,7 +4,7 @@
  */
 import { parse } from "@babel/parser";
 import type { Node } from "@babel/types";
-import { differenceAt, differenceOfText, noteAt, propertyOf } from "./differences";
+import { differenceAt, differenceOfText, noteAt, propertyOf } from "./differences.ts";
 
 export interface Probe {
 	variable(name: string, read: () => unknown): void;

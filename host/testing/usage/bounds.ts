@@ -2,7 +2,7 @@
  * Looks for signs in a program's code that something has a bound which the test has not reached. They only hold back
  * warnings, so a wrong sign costs little.
  */
-import type { Program } from "../program";
+import type { Program } from "../program.ts";
 
 const REMOVES_ITEMS = /\.(shift|splice|pop|slice|filter|delete)\(|\.clear\(\)|\.length = |delete /;
 const WRAPS_INDEX = /(\)|\+\+|\[\w+) % |\.get(UTC)?[HD]/;

@@ -3,8 +3,8 @@
  * rarely wrong: it leaves out closures, promises and the objects of Balsa.
  */
 import { isProxy } from "node:util/types";
-import { poolsBeside } from "../../build/completion/pools";
-import type { LibraryName } from "../library";
+import { poolsBeside } from "../../build/completion/pools.ts";
+import type { LibraryName } from "../library.ts";
 
 /** A property, an item of an array, and the head of an object each take one slot. */
 export const SLOT_BYTES = 16;

@@ -1,13 +1,13 @@
 /** Watches one boot of a program from inside. */
-import type { Timers } from "../../../platform/simulated/timers";
-import { differenceOfAssignment, differenceOfCall, noteAt } from "../language/differences";
-import type { Flash } from "../language/preloading";
-import type { Probe } from "../language/probes";
-import type { Program } from "../program";
-import { onlyAppendsTo } from "./bounds";
-import { SLOT_BYTES, Variables } from "./memory";
-import { ProgramTimers } from "./timers";
-import type { Usage } from "./usage";
+import type { Timers } from "../../../platform/simulated/timers.ts";
+import { differenceOfAssignment, differenceOfCall, noteAt } from "../language/differences.ts";
+import type { Flash } from "../language/preloading.ts";
+import type { Probe } from "../language/probes.ts";
+import type { Program } from "../program.ts";
+import { onlyAppendsTo } from "./bounds.ts";
+import { SLOT_BYTES, Variables } from "./memory.ts";
+import { ProgramTimers } from "./timers.ts";
+import type { Usage } from "./usage.ts";
 
 /** A timer keeps its object and its callback. */
 const TIMER_BYTES = 4 * SLOT_BYTES;

@@ -1,7 +1,7 @@
 /** Notices writes that an output ignores, and a watchdog that the program feeds only while its board holds the job. */
-import type { Campaign } from "../../../application/job/campaign";
-import type { Output, OutputOptions, Outputs } from "../../../application/job/output";
-import type { Usage } from "./usage";
+import type { Campaign } from "../../../application/job/campaign.ts";
+import type { Output, OutputOptions, Outputs } from "../../../application/job/output.ts";
+import type { Usage } from "./usage.ts";
 
 /** Replaces a method of one object. Its prototype is frozen, as on a chip, so an assignment would throw. */
 export function override<Target extends object, Name extends keyof Target>(

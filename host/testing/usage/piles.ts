@@ -1,7 +1,7 @@
 /** Notices the calls that never reject with BUSY, and that a program makes again while the earlier ones still wait. */
 
-import type { Waiter } from "../../../application/calls/waiting";
-import type { Activity, Runtime } from "../../../application/runtime/runtime";
+import type { Waiter } from "../../../application/calls/waiting.ts";
+import type { Activity, Runtime } from "../../../application/runtime/runtime.ts";
 
 /** A pile gets its note when it has grown at so many moments. Calls that begin together count as one. */
 const RISES = 5;

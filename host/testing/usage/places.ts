@@ -1,7 +1,7 @@
 /** Finds the places at which a program writes. Only a thorough test does this, because it needs a stack trace each time. */
-import type * as recipes from "../../../application/recipes/all";
-import { TIMEOUT_MS } from "../../../core/client/timing";
-import type { Program } from "../program";
+import type * as recipes from "../../../application/recipes/all.ts";
+import { TIMEOUT_MS } from "../../../core/client/timing.ts";
+import type { Program } from "../program.ts";
 
 /** A function that writes is another place for each of its callers, up to this depth. */
 const FRAMES_MAX = 4;

@@ -1,6 +1,6 @@
 /** The module `timer` as a program gets it. It keeps track of the program's timers, apart from those of the firmware. */
-import type { Timer, Timers } from "../../../platform/simulated/timers";
-import type { TimerKind, Usage } from "./usage";
+import type { Timer, Timers } from "../../../platform/simulated/timers.ts";
+import type { TimerKind, Usage } from "./usage.ts";
 
 /** The ordinary faults of a run leave enough time for shorter timers. */
 const SLOW_MS = 10_000;

@@ -1,5 +1,5 @@
 /** What the programs of one run have done, for the report and the warnings. */
-import type { Entity } from "../../../application/page/entity";
+import type { Entity } from "../../../application/page/entity.ts";
 
 export interface Output {
 	/** The level with which the program has opened it. */

@@ -1,7 +1,7 @@
 /** Sees all writes of a board, also those that jobs and recipes make without a call of the program. */
-import type { Runtime } from "../../../application/runtime/runtime";
-import { COMPARE_AND_PUT, DELETE, PUT, PUT_LEASED, TRANSACTION } from "../../../core/command";
-import { DONE, KEY_NOT_FOUND } from "../../../core/reasons";
+import type { Runtime } from "../../../application/runtime/runtime.ts";
+import { COMPARE_AND_PUT, DELETE, PUT, PUT_LEASED, TRANSACTION } from "../../../core/command.ts";
+import { DONE, KEY_NOT_FOUND } from "../../../core/reasons.ts";
 
 const WRITES = [PUT, PUT_LEASED, COMPARE_AND_PUT, DELETE, TRANSACTION];
 

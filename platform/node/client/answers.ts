@@ -1,16 +1,16 @@
 /** The results of the client for Node.js: plain values, copied from records and datagrams that are reused. */
 
-import { readIntegers } from "../../../core/bytes";
-import { MembersPage } from "../../../core/client/administration";
-import type { Call } from "../../../core/client/call";
-import { isTooLong } from "../../../core/client/paths";
-import { BAD_REQUEST, DONE } from "../../../core/reasons";
-import { ADDRESS_COLUMNS, requestId } from "../../../core/wire/client-messages";
-import { PAGE_BROKEN, PAGE_PAIR, PageReader } from "../../../core/wire/page";
-import { PEER_NAMES } from "../../../core/wire/status";
-import { BadNumber } from "../arguments";
-import { MEMBERS_MAX, Membership } from "./membership";
-import { STATUS_NAMES } from "./status-columns";
+import { readIntegers } from "../../../core/bytes.ts";
+import { MembersPage } from "../../../core/client/administration.ts";
+import type { Call } from "../../../core/client/call.ts";
+import { isTooLong } from "../../../core/client/paths.ts";
+import { BAD_REQUEST, DONE } from "../../../core/reasons.ts";
+import { ADDRESS_COLUMNS, requestId } from "../../../core/wire/client-messages.ts";
+import { PAGE_BROKEN, PAGE_PAIR, PageReader } from "../../../core/wire/page.ts";
+import { PEER_NAMES } from "../../../core/wire/status.ts";
+import { BadNumber } from "../arguments.ts";
+import { MEMBERS_MAX, Membership } from "./membership.ts";
+import { STATUS_NAMES } from "./status-columns.ts";
 
 /** The result of a call. Numbers that do not apply to the call are 0. */
 export interface Answer {

@@ -10,8 +10,8 @@
  * syndrome" in the same way (RFC 1122 §4.2.3.4). Any other write is sent at once, together with the held writes. Reads are
  * never held. To core/client, a held write looks like a datagram that the network has delayed.
  */
-import type { Attempts } from "../../../core/client/attempts";
-import { ANSWERED, type Call, WAITING } from "../../../core/client/call";
+import type { Attempts } from "../../../core/client/attempts.ts";
+import { ANSWERED, type Call, WAITING } from "../../../core/client/call.ts";
 
 export class Burst {
 	readonly #attempts: Attempts;

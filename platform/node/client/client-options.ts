@@ -1,12 +1,12 @@
 /** The options of a client, and their checks. */
-import { U32_MAX } from "../../../core/command";
-import { SECRET_BYTES } from "../../../core/journal/secret";
-import { checkType, timeoutOf, wholeOf } from "../arguments";
-import type { ClusterId } from "../drivers/cluster-id";
-import { endpointOf, type NamedEndpoint, resolveAll, type Warn, within } from "../drivers/names";
-import type { Endpoint } from "../drivers/network";
-import type { ClientSecret } from "../files/secret-file";
-import { MEMBERS_MAX } from "./membership";
+import { U32_MAX } from "../../../core/command.ts";
+import { SECRET_BYTES } from "../../../core/journal/secret.ts";
+import { checkType, timeoutOf, wholeOf } from "../arguments.ts";
+import type { ClusterId } from "../drivers/cluster-id.ts";
+import { endpointOf, type NamedEndpoint, resolveAll, type Warn, within } from "../drivers/names.ts";
+import type { Endpoint } from "../drivers/network.ts";
+import type { ClientSecret } from "../files/secret-file.ts";
+import { MEMBERS_MAX } from "./membership.ts";
 
 export interface ClientOptions extends ClusterId {
 	/** The members to ask. Each has an IPv4 address or a host name. */

@@ -10,19 +10,19 @@
  * BAD_REQUEST, and `problem` names the argument. Any other wrong argument rejects with a TypeError that names it.
  */
 
-import { change, MembersPage, members } from "../../../core/client/administration";
-import type { Call } from "../../../core/client/call";
-import { propose } from "../../../core/client/commands";
-import { changeKeys, drain, getFrom, LOCAL, peers, transfer } from "../../../core/client/node-calls";
-import { compact, deleteRange, grant, revoke } from "../../../core/client/store-calls";
-import { RESULT, U32_MAX } from "../../../core/command";
-import type { Configuration } from "../../../core/configuration";
-import type { Secret } from "../../../core/journal/secret";
-import { nextDrainOrder } from "../../../core/raft/hand-over";
-import { DONE } from "../../../core/reasons";
-import { KEYS_ADD } from "../../../core/wire/client-messages";
-import { checkType, memberOf, wholeOf } from "../arguments";
-import type { Endpoint } from "../drivers/network";
+import { change, MembersPage, members } from "../../../core/client/administration.ts";
+import type { Call } from "../../../core/client/call.ts";
+import { propose } from "../../../core/client/commands.ts";
+import { changeKeys, drain, getFrom, LOCAL, peers, transfer } from "../../../core/client/node-calls.ts";
+import { compact, deleteRange, grant, revoke } from "../../../core/client/store-calls.ts";
+import { RESULT, U32_MAX } from "../../../core/command.ts";
+import type { Configuration } from "../../../core/configuration.ts";
+import type { Secret } from "../../../core/journal/secret.ts";
+import { nextDrainOrder } from "../../../core/raft/hand-over.ts";
+import { DONE } from "../../../core/reasons.ts";
+import { KEYS_ADD } from "../../../core/wire/client-messages.ts";
+import { checkType, memberOf, wholeOf } from "../arguments.ts";
+import type { Endpoint } from "../drivers/network.ts";
 import {
 	type Answer,
 	type CountAnswer,
@@ -34,11 +34,11 @@ import {
 	type RangeAnswer,
 	type StatusAnswer,
 	statusOf,
-} from "./answers";
-import { type ClientOptions, resolveOptions } from "./client-options";
-import { Connection, LIMITS } from "./connection";
-import { bytesOf, type Data, NO_END } from "./data";
-import { type FirmwareAnswer, type FirmwareOrder, orderFirmware } from "./firmware";
+} from "./answers.ts";
+import { type ClientOptions, resolveOptions } from "./client-options.ts";
+import { Connection, LIMITS } from "./connection.ts";
+import { bytesOf, type Data, NO_END } from "./data.ts";
+import { type FirmwareAnswer, type FirmwareOrder, orderFirmware } from "./firmware.ts";
 import {
 	type KeepAliveAnswer,
 	keepLeaseAlive,
@@ -46,14 +46,14 @@ import {
 	type LeasesAnswer,
 	readLease,
 	readLeases,
-} from "./leases";
-import { countRange, type RangeOptions, rangeOptions, readPage, readRange } from "./range";
-import { RecipeDriver } from "./recipe-driver";
-import { type NodeMetrics, type Ring, type RingPosition, readMetrics, readRing } from "./records";
-import type { Comparison, Operation, TransactionAnswer } from "./transaction/command";
-import { attempt, type Task, type TaskAnswer } from "./transaction/optimistic";
-import { Transaction } from "./transaction/reads";
-import { type Revision, type WatchOptions, watchRange } from "./watch";
+} from "./leases.ts";
+import { countRange, type RangeOptions, rangeOptions, readPage, readRange } from "./range.ts";
+import { RecipeDriver } from "./recipe-driver.ts";
+import { type NodeMetrics, type Ring, type RingPosition, readMetrics, readRing } from "./records.ts";
+import type { Comparison, Operation, TransactionAnswer } from "./transaction/command.ts";
+import { attempt, type Task, type TaskAnswer } from "./transaction/optimistic.ts";
+import { Transaction } from "./transaction/reads.ts";
+import { type Revision, type WatchOptions, watchRange } from "./watch.ts";
 
 export type {
 	Answer,
@@ -65,13 +65,13 @@ export type {
 	RangeAnswer,
 	Status,
 	StatusAnswer,
-} from "./answers";
-export type { ClientOptions } from "./client-options";
-export { type Data, withPrefix } from "./data";
-export type { RangeOptions } from "./range";
-export type { Comparison, Operation, TransactionAnswer } from "./transaction/command";
-export type { Task, TaskAnswer } from "./transaction/optimistic";
-export { type Revision, type WatchEvent, WatchFailure, type WatchOptions } from "./watch";
+} from "./answers.ts";
+export type { ClientOptions } from "./client-options.ts";
+export { type Data, withPrefix } from "./data.ts";
+export type { RangeOptions } from "./range.ts";
+export type { Comparison, Operation, TransactionAnswer } from "./transaction/command.ts";
+export type { Task, TaskAnswer } from "./transaction/optimistic.ts";
+export { type Revision, type WatchEvent, WatchFailure, type WatchOptions } from "./watch.ts";
 
 /**
  * Gives the result of a command (`RESULT` in core/command.ts) its own name in the answer, and clears the field that

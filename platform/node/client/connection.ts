@@ -3,34 +3,34 @@ import { randomBytes } from "node:crypto";
 import type { Socket } from "node:dgram";
 import { once } from "node:events";
 import { performance } from "node:perf_hooks";
-import { membersOfAny } from "../../../core/client/administration";
-import { type Call, RESTING } from "../../../core/client/call";
-import { Client } from "../../../core/client/client";
-import type { ClientLimits } from "../../../core/client/limits";
-import { Scout, type ScoutDriver } from "../../../core/client/scout";
-import type { Watch } from "../../../core/client/watch";
-import { WINDOW } from "../../../core/command";
-import { DATAGRAM_BYTES } from "../../../core/limits";
-import { LEADER } from "../../../core/raft/data/role";
-import { DONE, NO_LEADER } from "../../../core/reasons";
-import { ClientSeal, WANTS_AGAIN } from "../../../core/secure/client-seal";
-import { clientKey } from "../../../core/secure/keys";
+import { membersOfAny } from "../../../core/client/administration.ts";
+import { type Call, RESTING } from "../../../core/client/call.ts";
+import { Client } from "../../../core/client/client.ts";
+import type { ClientLimits } from "../../../core/client/limits.ts";
+import { Scout, type ScoutDriver } from "../../../core/client/scout.ts";
+import type { Watch } from "../../../core/client/watch.ts";
+import { WINDOW } from "../../../core/command.ts";
+import { DATAGRAM_BYTES } from "../../../core/limits.ts";
+import { LEADER } from "../../../core/raft/data/role.ts";
+import { DONE, NO_LEADER } from "../../../core/reasons.ts";
+import { ClientSeal, WANTS_AGAIN } from "../../../core/secure/client-seal.ts";
+import { clientKey } from "../../../core/secure/keys.ts";
 import {
 	isAboutNode,
 	MEMBERS_OF_ANY,
 	OPERATION_MEMBERS,
 	OPERATION_PEERS,
 	PEERS_ADDRESSES,
-} from "../../../core/wire/client-messages";
-import { timeoutOf } from "../arguments";
-import { Alarm } from "../drivers/alarm";
-import { NODE_CIPHER } from "../drivers/cipher";
-import { NodeClock } from "../drivers/clock";
-import type { ClusterId } from "../drivers/cluster-id";
-import { NodeEntropy } from "../drivers/entropy";
-import { endpointOf, hasAddress, type NamedEndpoint, Names, WARN, type Warn } from "../drivers/names";
-import { addressName, addressNumber, directSocket, type Endpoint } from "../drivers/network";
-import type { ClientSecret } from "../files/secret-file";
+} from "../../../core/wire/client-messages.ts";
+import { timeoutOf } from "../arguments.ts";
+import { Alarm } from "../drivers/alarm.ts";
+import { NODE_CIPHER } from "../drivers/cipher.ts";
+import { NodeClock } from "../drivers/clock.ts";
+import type { ClusterId } from "../drivers/cluster-id.ts";
+import { NodeEntropy } from "../drivers/entropy.ts";
+import { endpointOf, hasAddress, type NamedEndpoint, Names, WARN, type Warn } from "../drivers/names.ts";
+import { addressName, addressNumber, directSocket, type Endpoint } from "../drivers/network.ts";
+import type { ClientSecret } from "../files/secret-file.ts";
 import {
 	type Answer,
 	addressesOf,
@@ -41,11 +41,11 @@ import {
 	refusal,
 	type StatusAnswer,
 	statusOf,
-} from "./answers";
-import { Burst } from "./burst";
-import type { ClientOptions } from "./client-options";
-import type { Place } from "./membership";
-import { Silence } from "./silence";
+} from "./answers.ts";
+import { Burst } from "./burst.ts";
+import type { ClientOptions } from "./client-options.ts";
+import type { Place } from "./membership.ts";
+import { Silence } from "./silence.ts";
 
 export const LIMITS: ClientLimits = Object.freeze({
 	members: 15,

@@ -1,7 +1,7 @@
 /** Keys and values as applications give them. */
 import { isAnyArrayBuffer, isTypedArray } from "node:util/types";
-import { prefixEnd } from "../../../core/client/store-calls";
-import { describe } from "../arguments";
+import { prefixEnd } from "../../../core/client/store-calls.ts";
+import { describe } from "../arguments.ts";
 
 /** A key or a value: bytes, or a string for its UTF-8 text. */
 export type Data = string | Uint8Array;

@@ -1,11 +1,11 @@
 /** One step of a member's update, as a promise (core/replica/admin/firmware-orders.ts). */
-import { readIntegers, writeIntegers } from "../../../core/bytes";
-import { update } from "../../../core/client/node-calls";
-import { FIRMWARE_COLUMNS } from "../../../core/ports";
-import { checkType, memberOf, wholeOf } from "../arguments";
-import type { Answer } from "./answers";
-import type { Connection } from "./connection";
-import { bytesOf } from "./data";
+import { readIntegers, writeIntegers } from "../../../core/bytes.ts";
+import { update } from "../../../core/client/node-calls.ts";
+import { FIRMWARE_COLUMNS } from "../../../core/ports.ts";
+import { checkType, memberOf, wholeOf } from "../arguments.ts";
+import type { Answer } from "./answers.ts";
+import type { Connection } from "./connection.ts";
+import { bytesOf } from "./data.ts";
 
 export interface FirmwareOrder {
 	/** One of the UPDATE_ constants. */

@@ -1,12 +1,12 @@
 /** Keeps leases alive, and reads their times. */
-import { readIntegers } from "../../../core/bytes";
-import type { Call } from "../../../core/client/call";
-import { keepAlive, leases, timeToLive } from "../../../core/client/leases";
-import { DONE } from "../../../core/reasons";
-import { wholeOf } from "../arguments";
-import { type Answer, pairsOf } from "./answers";
-import type { Connection } from "./connection";
-import { nextKey } from "./data";
+import { readIntegers } from "../../../core/bytes.ts";
+import type { Call } from "../../../core/client/call.ts";
+import { keepAlive, leases, timeToLive } from "../../../core/client/leases.ts";
+import { DONE } from "../../../core/reasons.ts";
+import { wholeOf } from "../arguments.ts";
+import { type Answer, pairsOf } from "./answers.ts";
+import type { Connection } from "./connection.ts";
+import { nextKey } from "./data.ts";
 
 export interface KeepAliveAnswer extends Answer {
 	/** How long the lease lives after each keep-alive, in seconds. */

@@ -1,5 +1,5 @@
 /** The members as the leader reports them, and edits of them that make the next configuration. */
-import type { MembersPage } from "../../../core/client/administration";
+import type { MembersPage } from "../../../core/client/administration.ts";
 import {
 	Configuration,
 	isVoting,
@@ -9,7 +9,7 @@ import {
 	ROLE_VOTER,
 	ROLE_WITNESS,
 	ROLE_WITNESS_LEARNER,
-} from "../../../core/configuration";
+} from "../../../core/configuration.ts";
 
 /** Most members of a cluster, in any profile. */
 export const MEMBERS_MAX = 15;

@@ -1,11 +1,11 @@
 /** Reads a range as it was at one revision, even if others write so fast that the history does not last for all pages. */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Entry } from "../../../application/access/view";
-import { TIMEOUT_MS } from "../../../core/client/timing";
-import { COMPACTED, DONE } from "../../../core/reasons";
-import type { Connection } from "./connection";
-import { readRange } from "./range";
-import { RemoteView } from "./remote-view";
+import type { Entry } from "../../../application/access/view.ts";
+import { TIMEOUT_MS } from "../../../core/client/timing.ts";
+import { COMPACTED, DONE } from "../../../core/reasons.ts";
+import type { Connection } from "./connection.ts";
+import { readRange } from "./range.ts";
+import { RemoteView } from "./remote-view.ts";
 
 const LOOK_MS = 10;
 

@@ -1,11 +1,11 @@
 /** Reads the problems that a member's program knows by itself (core/wire/problems.ts). That needs no majority. */
-import { askNode } from "../../../core/client/node-calls";
-import { DONE } from "../../../core/reasons";
-import { decodeReport } from "../../../core/text/problem-report";
-import { OPERATION_RECORDS } from "../../../core/wire/client-messages";
-import type { Finding } from "../../../core/wire/problems";
-import { RECORD_PROBLEMS } from "../../../core/wire/records";
-import type { Connection } from "./connection";
+import { askNode } from "../../../core/client/node-calls.ts";
+import { DONE } from "../../../core/reasons.ts";
+import { decodeReport } from "../../../core/text/problem-report.ts";
+import { OPERATION_RECORDS } from "../../../core/wire/client-messages.ts";
+import type { Finding } from "../../../core/wire/problems.ts";
+import { RECORD_PROBLEMS } from "../../../core/wire/records.ts";
+import type { Connection } from "./connection.ts";
 
 /** @returns none if the member does not answer */
 export async function readProblems(connection: Connection, member: number, timeoutMs: number): Promise<Finding[]> {

@@ -1,11 +1,11 @@
 /** Reads ranges of any length, page by page at one revision. */
 
-import { COUNT_ONLY, KEYS_ONLY } from "../../../core/range-flags";
-import { COMPACTED, DONE } from "../../../core/reasons";
-import { checkType, wholeOf } from "../arguments";
-import { badRequest, type CountAnswer, countOf, type Pair, pairsOf, type RangeAnswer } from "./answers";
-import type { Connection } from "./connection";
-import { nextKey } from "./data";
+import { COUNT_ONLY, KEYS_ONLY } from "../../../core/range-flags.ts";
+import { COMPACTED, DONE } from "../../../core/reasons.ts";
+import { checkType, wholeOf } from "../arguments.ts";
+import { badRequest, type CountAnswer, countOf, type Pair, pairsOf, type RangeAnswer } from "./answers.ts";
+import type { Connection } from "./connection.ts";
+import { nextKey } from "./data.ts";
 
 export interface RangeOptions {
 	/** The largest number of pairs to return. By default all, or for one page as many as a datagram holds. */

@@ -1,8 +1,8 @@
 /** What recipes need of a client on Node.js (core/client/recipes/driver.ts). */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { CallAnswer, Driver, Verb } from "../../../core/client/recipes/driver";
-import { timeoutOf } from "../arguments";
-import { type Connection, TIMER_MS_MAX } from "./connection";
+import type { CallAnswer, Driver, Verb } from "../../../core/client/recipes/driver.ts";
+import { timeoutOf } from "../arguments.ts";
+import { type Connection, TIMER_MS_MAX } from "./connection.ts";
 
 export class RecipeDriver implements Driver {
 	report = (error: unknown): void => console.error("balsa:", error);

@@ -1,8 +1,8 @@
 /** Reads what a node records about itself: its metrics, and its ring buffers of events and writes (core/wire/records.ts). */
-import { JOB_FAILED, JOB_NEW_FAULT, JOB_OLD_FAULT, JOB_WELL } from "../../../application/member/job-report";
-import { askNode } from "../../../core/client/node-calls";
-import { DONE } from "../../../core/reasons";
-import { OPERATION_METRICS, OPERATION_RECORDS } from "../../../core/wire/client-messages";
+import { JOB_FAILED, JOB_NEW_FAULT, JOB_OLD_FAULT, JOB_WELL } from "../../../application/member/job-report.ts";
+import { askNode } from "../../../core/client/node-calls.ts";
+import { DONE } from "../../../core/reasons.ts";
+import { OPERATION_METRICS, OPERATION_RECORDS } from "../../../core/wire/client-messages.ts";
 import {
 	EVENT_ROWS,
 	PAGE_ROWS,
@@ -10,11 +10,11 @@ import {
 	RECORD_PROGRAM,
 	RECORD_WORK,
 	ROW_COLUMNS,
-} from "../../../core/wire/records";
-import { checkType, memberOf, wholeOf } from "../arguments";
-import { integersOf, named, rowsOf, type Status } from "./answers";
-import type { Connection } from "./connection";
-import { STATUS_NAMES } from "./status-columns";
+} from "../../../core/wire/records.ts";
+import { checkType, memberOf, wholeOf } from "../arguments.ts";
+import { integersOf, named, rowsOf, type Status } from "./answers.ts";
+import type { Connection } from "./connection.ts";
+import { STATUS_NAMES } from "./status-columns.ts";
 
 export interface NodeMetrics {
 	readonly status: Status;

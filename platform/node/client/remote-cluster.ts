@@ -1,7 +1,7 @@
 /** The `Cluster` that `connect` returns (docs/client.md). It overrides the calls for which a board uses its copy of the store. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { draftOf, type Transaction } from "../../../application/calls/transaction";
-import { Cluster } from "../../../application/cluster";
+import { draftOf, type Transaction } from "../../../application/calls/transaction.ts";
+import { Cluster } from "../../../application/cluster.ts";
 import {
 	type AsBytes,
 	bytesFrom,
@@ -11,18 +11,18 @@ import {
 	type ReadOptions,
 	textOf,
 	valueAs,
-} from "../../../application/runtime/data";
-import { CLOSED, ClusterError } from "../../../application/runtime/errors";
-import { isHidden } from "../../../core/client/keys";
-import type { Driver } from "../../../core/client/recipes/driver";
-import { Ownership } from "../../../core/client/recipes/line";
-import { TARGET_CREATE_REVISION } from "../../../core/program";
-import { DONE } from "../../../core/reasons";
-import { withPrefix } from "./data";
-import { readOneState } from "./one-state";
-import { RecipeDriver } from "./recipe-driver";
-import type { RemoteHost } from "./remote-host";
-import { strayLeases } from "./remote-view";
+} from "../../../application/runtime/data.ts";
+import { CLOSED, ClusterError } from "../../../application/runtime/errors.ts";
+import { isHidden } from "../../../core/client/keys.ts";
+import type { Driver } from "../../../core/client/recipes/driver.ts";
+import { Ownership } from "../../../core/client/recipes/line.ts";
+import { TARGET_CREATE_REVISION } from "../../../core/program.ts";
+import { DONE } from "../../../core/reasons.ts";
+import { withPrefix } from "./data.ts";
+import { readOneState } from "./one-state.ts";
+import { RecipeDriver } from "./recipe-driver.ts";
+import type { RemoteHost } from "./remote-host.ts";
+import { strayLeases } from "./remote-view.ts";
 
 /** How long `close` waits for the cluster in each of its steps. Leases and sessions also end by themselves. */
 const FAREWELL_MS = 1000;

@@ -4,20 +4,20 @@
  */
 import { randomInt } from "node:crypto";
 import { hostname } from "node:os";
-import { type Caller, Calls, type Request } from "../../../application/access/call-queue";
-import type { Host, Remote } from "../../../application/access/host";
-import { Lease } from "../../../application/job/lease";
-import { CLOSED, ClusterError } from "../../../application/runtime/errors";
-import { Runtime } from "../../../application/runtime/runtime";
-import { COMMAND_OVERHEAD_BYTES } from "../../../core/client/limits";
-import { U48_MAX } from "../../../core/command";
-import { type Limits, PROFILE_L } from "../../../core/limits";
-import { BUSY } from "../../../core/reasons";
-import { Alarm } from "../drivers/alarm";
-import { NodeEntropy } from "../drivers/entropy";
-import { type Connection, LIMITS, TIMER_MS_MAX } from "./connection";
-import { withPrefix } from "./data";
-import { RemoteView } from "./remote-view";
+import { type Caller, Calls, type Request } from "../../../application/access/call-queue.ts";
+import type { Host, Remote } from "../../../application/access/host.ts";
+import { Lease } from "../../../application/job/lease.ts";
+import { CLOSED, ClusterError } from "../../../application/runtime/errors.ts";
+import { Runtime } from "../../../application/runtime/runtime.ts";
+import { COMMAND_OVERHEAD_BYTES } from "../../../core/client/limits.ts";
+import { U48_MAX } from "../../../core/command.ts";
+import { type Limits, PROFILE_L } from "../../../core/limits.ts";
+import { BUSY } from "../../../core/reasons.ts";
+import { Alarm } from "../drivers/alarm.ts";
+import { NodeEntropy } from "../drivers/entropy.ts";
+import { type Connection, LIMITS, TIMER_MS_MAX } from "./connection.ts";
+import { withPrefix } from "./data.ts";
+import { RemoteView } from "./remote-view.ts";
 
 /** A client does not know the cluster's profile. So it sends whatever fits a request, and the cluster checks the sizes. */
 const LARGEST: Limits = Object.freeze({

@@ -9,17 +9,17 @@
  *   watch   from 21 on:  b changes at 31, which is applied;  h changes at 44, which its page already has
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Entry, type Listener, NO_STATE, type View } from "../../../application/access/view";
-import { isPassing } from "../../../application/runtime/errors";
-import { LEASE_ID_MAX, possibleLease, spellingOf } from "../../../core/client/keys";
-import { timeToLive } from "../../../core/client/leases";
-import { RETRY_MS_MIN } from "../../../core/client/timing";
-import { COMPACTED, DONE, LEASE_NOT_FOUND } from "../../../core/reasons";
-import type { Connection } from "./connection";
-import { nextKey, withPrefix } from "./data";
-import { readPage } from "./range";
-import { Voucher } from "./voucher";
-import { type Revision, type WatchEvent, WatchFailure, watchRange } from "./watch";
+import { type Entry, type Listener, NO_STATE, type View } from "../../../application/access/view.ts";
+import { isPassing } from "../../../application/runtime/errors.ts";
+import { LEASE_ID_MAX, possibleLease, spellingOf } from "../../../core/client/keys.ts";
+import { timeToLive } from "../../../core/client/leases.ts";
+import { RETRY_MS_MIN } from "../../../core/client/timing.ts";
+import { COMPACTED, DONE, LEASE_NOT_FOUND } from "../../../core/reasons.ts";
+import type { Connection } from "./connection.ts";
+import { nextKey, withPrefix } from "./data.ts";
+import { readPage } from "./range.ts";
+import { Voucher } from "./voucher.ts";
+import { type Revision, type WatchEvent, WatchFailure, watchRange } from "./watch.ts";
 
 /** The number of keys that a view reads at first if it skims. */
 const SKIMMED_KEYS = 8;

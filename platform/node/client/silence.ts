@@ -2,8 +2,8 @@
  * Reports that no member answers for long. Jobs, locks and watches wait through outages, so no call of the program fails.
  * But after a restore they would wait forever, because the members ignore the old cluster's id.
  */
-import { type ClusterId, clusterIdText } from "../drivers/cluster-id";
-import type { Warn } from "../drivers/names";
+import { type ClusterId, clusterIdText } from "../drivers/cluster-id.ts";
+import type { Warn } from "../drivers/names.ts";
 
 /** Longer than an election, or the restart of a member. */
 const SILENT_MS = 10_000;

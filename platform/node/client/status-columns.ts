@@ -1,5 +1,5 @@
 /** The names and metrics for the columns of a member's status. A board needs only the numbers of core/wire/status.ts. */
-import * as wire from "../../../core/wire/status";
+import * as wire from "../../../core/wire/status.ts";
 
 export interface StatusColumn {
 	readonly column: number;

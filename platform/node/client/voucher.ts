@@ -3,10 +3,10 @@
  * lease, it asks the leader for the store's revision. The leader has vouched for the view once the view has reached the
  * answer. The answers of a watch would not do, because they may come from a member that lags.
  */
-import { SHORTEST_LEASE_SECONDS } from "../../../application/access/view";
-import { timeToLive } from "../../../core/client/leases";
-import { DONE, FORBIDDEN, LEASE_NOT_FOUND } from "../../../core/reasons";
-import type { Connection } from "./connection";
+import { SHORTEST_LEASE_SECONDS } from "../../../application/access/view.ts";
+import { timeToLive } from "../../../core/client/leases.ts";
+import { DONE, FORBIDDEN, LEASE_NOT_FOUND } from "../../../core/reasons.ts";
+import type { Connection } from "./connection.ts";
 
 const LOOK_MS = 1000;
 /** No lease lapses sooner, because an election and the move of a watch to another member are no outage. */

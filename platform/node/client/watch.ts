@@ -1,12 +1,12 @@
 /** Watches for applications on Node.js: an async iterator over core/client/watch.ts. */
-import type { Call } from "../../../core/client/call";
-import { Watch } from "../../../core/client/watch";
-import { BAD_REQUEST, COMPACTED, DONE, reasonName } from "../../../core/reasons";
-import { WITH_BEFORE, WITHOUT_DELETIONS, WITHOUT_PUTS, WITHOUT_VALUES } from "../../../core/watch-flags";
-import { checkType, wholeOf } from "../arguments";
-import type { Pair } from "./answers";
-import type { Connection } from "./connection";
-import { bytesOf, type Data, NO_END } from "./data";
+import type { Call } from "../../../core/client/call.ts";
+import { Watch } from "../../../core/client/watch.ts";
+import { BAD_REQUEST, COMPACTED, DONE, reasonName } from "../../../core/reasons.ts";
+import { WITH_BEFORE, WITHOUT_DELETIONS, WITHOUT_PUTS, WITHOUT_VALUES } from "../../../core/watch-flags.ts";
+import { checkType, wholeOf } from "../arguments.ts";
+import type { Pair } from "./answers.ts";
+import type { Connection } from "./connection.ts";
+import { bytesOf, type Data, NO_END } from "./data.ts";
 
 export interface WatchOptions {
 	/** The first revision wanted; by default, changes from now on. After a read, that is the read's revision + 1. */

@@ -1,6 +1,6 @@
 /** The port `Cipher` on Node.js: node:crypto, which is OpenSSL. */
 import { createCipheriv, createDecipheriv, createHmac, hkdfSync, timingSafeEqual } from "node:crypto";
-import { type Cipher, KEY_BYTES, NONCE_BYTES, SEAL_TAG_BYTES } from "../../../core/ports";
+import { type Cipher, KEY_BYTES, NONCE_BYTES, SEAL_TAG_BYTES } from "../../../core/ports.ts";
 
 const ALGORITHM = "aes-128-ccm";
 const OPTIONS = { authTagLength: SEAL_TAG_BYTES };

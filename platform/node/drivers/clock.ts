@@ -10,7 +10,7 @@
  */
 import { uptime } from "node:os";
 import { performance } from "node:perf_hooks";
-import type { Clock } from "../../../core/ports";
+import type { Clock } from "../../../core/ports.ts";
 
 /** Smaller differences come from rounding, and from NTP that slews the clock. */
 const SLEEP_MS_MIN = 250;

@@ -9,10 +9,10 @@
  */
 import { closeSync, constants, fstatSync, fsyncSync, readSync } from "node:fs";
 import { dirname } from "node:path";
-import type { Flash } from "../../../core/ports";
-import { bytesWriter, realPath, syncFolder, writeAll, writeWhole } from "../files/durable-file";
-import { openLocked } from "../files/locked-file";
-import { Refusal } from "../refusal";
+import type { Flash } from "../../../core/ports.ts";
+import { bytesWriter, realPath, syncFolder, writeAll, writeWhole } from "../files/durable-file.ts";
+import { openLocked } from "../files/locked-file.ts";
+import { Refusal } from "../refusal.ts";
 
 const BLANK = 0xff;
 

@@ -4,8 +4,8 @@
  */
 import { lookup } from "node:dns/promises";
 import { setTimeout as sleep } from "node:timers/promises";
-import { checkType, memberOf, wholeOf } from "../arguments";
-import { addressNumber, type Endpoint } from "./network";
+import { checkType, memberOf, wholeOf } from "../arguments.ts";
+import { addressNumber, type Endpoint } from "./network.ts";
 
 /** A member whose `address` may be a host name. */
 export interface NamedEndpoint extends Endpoint {

@@ -1,12 +1,12 @@
 /** Datagrams on Node.js: a UDP socket with a gate and bounded queues, whose memory is allocated once. */
 import { createSocket, type RemoteInfo, type Socket } from "node:dgram";
-import { copy } from "../../../core/bytes";
-import { DATAGRAM_BYTES } from "../../../core/limits";
-import type { Network } from "../../../core/ports";
-import { DROP_COUNTERS, DROP_THROTTLED } from "../../../core/wire/drops";
-import { CLIENT_ID, SENDER_AT } from "../../../core/wire/frame";
-import { CROWD, Gate, STRANGER } from "./gate";
-import { Throttle } from "./throttle";
+import { copy } from "../../../core/bytes.ts";
+import { DATAGRAM_BYTES } from "../../../core/limits.ts";
+import type { Network } from "../../../core/ports.ts";
+import { DROP_COUNTERS, DROP_THROTTLED } from "../../../core/wire/drops.ts";
+import { CLIENT_ID, SENDER_AT } from "../../../core/wire/frame.ts";
+import { CROWD, Gate, STRANGER } from "./gate.ts";
+import { Throttle } from "./throttle.ts";
 
 /** Most datagrams that wait for the node. More are lost, as on any network. */
 const QUEUE = 288;

@@ -1,10 +1,10 @@
 /** Where a member on Node.js reaches the others, if its options say so. They may differ from the configuration. */
-import { NOBODY } from "../../../core/configuration";
-import type { Replica } from "../../../core/replica/replica";
-import { checkType } from "../arguments";
-import { Refusal } from "../refusal";
-import { endpointOf, hasAddress, type NamedEndpoint, Names, resolveAll, type Warn } from "./names";
-import { addressNumber, type Endpoint } from "./network";
+import { NOBODY } from "../../../core/configuration.ts";
+import type { Replica } from "../../../core/replica/replica.ts";
+import { checkType } from "../arguments.ts";
+import { Refusal } from "../refusal.ts";
+import { endpointOf, hasAddress, type NamedEndpoint, Names, resolveAll, type Warn } from "./names.ts";
+import { addressNumber, type Endpoint } from "./network.ts";
 
 /** Followers do not hear each other, so silence proves little. With a leader, the names are looked up this often. */
 const LOOKUP_MS = 10_000;

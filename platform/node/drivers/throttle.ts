@@ -7,7 +7,7 @@
  * member. Members have rows of their own for that, so any number of clients leaves them in place. A proof runs out, because
  * an attacker gets one too if he delivers a genuine datagram that was lost.
  */
-import { CLIENT_ID } from "../../../core/wire/frame";
+import { CLIENT_ID } from "../../../core/wire/frame.ts";
 
 /** Tokens of a full bucket, and the time in which it gets one back. */
 export const TOKENS = 128;

@@ -22,9 +22,9 @@ import {
 	writeSync,
 } from "node:fs";
 import { basename, dirname, isAbsolute, join, resolve, sep } from "node:path";
-import { Refusal } from "../refusal";
-import { inheritAccess, makePrivate, PRIVATE_FOLDER } from "./file-access";
-import { openLocked } from "./locked-file";
+import { Refusal } from "../refusal.ts";
+import { inheritAccess, makePrivate, PRIVATE_FOLDER } from "./file-access.ts";
+import { openLocked } from "./locked-file.ts";
 
 export interface WholeFile {
 	readonly path: string;

@@ -1,6 +1,6 @@
 /** Reads files that people name. A wrong name must not fill the memory, so each reader has a limit. */
 import { closeSync, fstatSync, openSync, readSync } from "node:fs";
-import { Refusal } from "../refusal";
+import { Refusal } from "../refusal.ts";
 
 /** In place of a file, this means the standard input. */
 export const STDIN = "-";

@@ -8,8 +8,8 @@
  */
 import { spawnSync } from "node:child_process";
 import { closeSync, constants, existsSync, fstatSync, openSync, readdirSync, readFileSync, statSync } from "node:fs";
-import { Refusal } from "../refusal";
-import { PRIVATE_FILE } from "./file-access";
+import { Refusal } from "../refusal.ts";
+import { PRIVATE_FILE } from "./file-access.ts";
 
 /** Exit code of a locker when another process has the lock. */
 const TAKEN = 1;

@@ -8,11 +8,11 @@
  */
 import { randomBytes } from "node:crypto";
 import { existsSync } from "node:fs";
-import { keyFileVersion, SECRET_BYTES, type Secret } from "../../../core/journal/secret";
-import { Refusal } from "../refusal";
-import { bytesWriter, writeWhole } from "./durable-file";
-import { readLimited } from "./limited-file";
-import { isText } from "./utf8";
+import { keyFileVersion, SECRET_BYTES, type Secret } from "../../../core/journal/secret.ts";
+import { Refusal } from "../refusal.ts";
+import { bytesWriter, writeWhole } from "./durable-file.ts";
+import { readLimited } from "./limited-file.ts";
+import { isText } from "./utf8.ts";
 
 const KEY = /^(?:(\d{1,3}) )?(?:user (\d{1,5}) )?([0-9a-f]{64})$/i;
 /** Leaves room for comments, and for a later version. */

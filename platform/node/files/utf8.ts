@@ -1,6 +1,6 @@
 /** All text that Balsa reads is UTF-8, with or without a byte order mark. */
 import { isUtf8 } from "node:buffer";
-import { Refusal } from "../refusal";
+import { Refusal } from "../refusal.ts";
 
 /** UTF-16 of plain letters is valid UTF-8, but no text has its zero bytes. */
 export function isText(bytes: Uint8Array): boolean {

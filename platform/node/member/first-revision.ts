@@ -3,9 +3,9 @@
  * clusters were made of it, or of a later one. Only the clock knows that time has passed, so the revision comes from
  * the clock, which counts faster than a cluster writes. Indexes, and with them the ids of leases, begin there too.
  */
-import { INDEX_MAX } from "../../../core/raft/data/messages";
-import { RECOVERY_STEP } from "../../../core/replica/recover";
-import { Refusal } from "../refusal";
+import { INDEX_MAX } from "../../../core/raft/data/messages.ts";
+import { RECOVERY_STEP } from "../../../core/replica/recover.ts";
+import { Refusal } from "../refusal.ts";
 
 /** Never change these two: a later release must not begin below an earlier one. They last beyond the year 2100. */
 const EPOCH_MS = Date.UTC(2025, 0, 1);

@@ -1,11 +1,11 @@
 /** Flash images in memory. `balsa format`, a recovery and the launcher of boards make one, and then write it to a file. */
-import type { Configuration } from "../../../core/configuration";
-import type { Identity } from "../../../core/journal/identity";
-import type { Secrets } from "../../../core/journal/secret";
-import { type Limits, PROFILE_M } from "../../../core/limits";
-import type { Flash } from "../../../core/ports";
-import { formatNode } from "../../../core/replica/format";
-import { PARTITION_BYTES, SECTOR_BYTES } from "../drivers/flash";
+import type { Configuration } from "../../../core/configuration.ts";
+import type { Identity } from "../../../core/journal/identity.ts";
+import type { Secrets } from "../../../core/journal/secret.ts";
+import { type Limits, PROFILE_M } from "../../../core/limits.ts";
+import type { Flash } from "../../../core/ports.ts";
+import { formatNode } from "../../../core/replica/format.ts";
+import { PARTITION_BYTES, SECTOR_BYTES } from "../drivers/flash.ts";
 
 const BLANK = 0xff;
 

@@ -1,14 +1,14 @@
 /** Names the part of a flash that a newer Balsa wrote (docs/internals/flash-format.md#versions). */
-import { HardState } from "../../../core/journal/hard-state";
-import { identitySeed } from "../../../core/journal/identity";
-import { Layout, SNAPSHOT_HEADER_BYTES, TABLE_VERSION } from "../../../core/journal/medium/layout";
-import { Medium } from "../../../core/journal/medium/medium";
-import { movesMax } from "../../../core/journal/slot-moves";
-import { SnapshotSlots } from "../../../core/journal/snapshot-slots";
-import { READY, UNKNOWN_FORMAT } from "../../../core/journal/status";
-import { Superblock } from "../../../core/journal/superblock";
-import type { Flash } from "../../../core/ports";
-import { adviceOf } from "./status-words";
+import { HardState } from "../../../core/journal/hard-state.ts";
+import { identitySeed } from "../../../core/journal/identity.ts";
+import { Layout, SNAPSHOT_HEADER_BYTES, TABLE_VERSION } from "../../../core/journal/medium/layout.ts";
+import { Medium } from "../../../core/journal/medium/medium.ts";
+import { movesMax } from "../../../core/journal/slot-moves.ts";
+import { SnapshotSlots } from "../../../core/journal/snapshot-slots.ts";
+import { READY, UNKNOWN_FORMAT } from "../../../core/journal/status.ts";
+import { Superblock } from "../../../core/journal/superblock.ts";
+import type { Flash } from "../../../core/ports.ts";
+import { adviceOf } from "./status-words.ts";
 
 /** In the header of a snapshot: the version of the tables, less one. */
 const TABLES_AT = 5;

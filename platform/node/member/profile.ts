@@ -4,10 +4,10 @@
  * itself shows it, by its LSM tree, or by the size of its snapshots or its partition.
  */
 import { closeSync, constants, openSync, readSync } from "node:fs";
-import { assert } from "../../../core/assert";
-import { snapshotSectors } from "../../../core/journal/medium/layout";
-import { Medium } from "../../../core/journal/medium/medium";
-import { SUPERBLOCK_BYTES, Superblock } from "../../../core/journal/superblock";
+import { assert } from "../../../core/assert.ts";
+import { snapshotSectors } from "../../../core/journal/medium/layout.ts";
+import { Medium } from "../../../core/journal/medium/medium.ts";
+import { SUPERBLOCK_BYTES, Superblock } from "../../../core/journal/superblock.ts";
 import {
 	type Limits,
 	PROFILE_A,
@@ -15,9 +15,9 @@ import {
 	PROFILE_F_PARTITION_BYTES,
 	PROFILE_L,
 	PROFILE_M,
-} from "../../../core/limits";
-import { PARTITION_BYTES, SECTOR_BYTES } from "../drivers/flash";
-import { ImageFlash } from "./image";
+} from "../../../core/limits.ts";
+import { PARTITION_BYTES, SECTOR_BYTES } from "../drivers/flash.ts";
+import { ImageFlash } from "./image.ts";
 
 export interface Profile {
 	readonly name: string;

@@ -1,20 +1,20 @@
 /** The flash image of a member of a new cluster that begins with a state: that of a backup, a survivor or a migration. */
-import { assert } from "../../../core/assert";
-import type { Configuration } from "../../../core/configuration";
-import { Formatter } from "../../../core/journal/boot/format";
-import type { Identity } from "../../../core/journal/identity";
-import { planLayout } from "../../../core/journal/medium/layout";
-import type { Secrets } from "../../../core/journal/secret";
-import type { Limits } from "../../../core/limits";
-import { leaveCluster, RECOVERY_STEP, writingFirstState } from "../../../core/replica/recover";
-import { atOnce } from "../../../core/slices";
-import { STATE_INTEGERS } from "../../../core/state-machine";
-import { COMPACTED, KEYS, LEASES, REVISION } from "../../../core/store/snapshot";
-import type { Store } from "../../../core/store/store";
-import type { Pair } from "../client/answers";
-import { ImageFlash } from "./image";
-import type { Profile } from "./profile";
-import { arenaFor, copyToTree } from "./tree-image";
+import { assert } from "../../../core/assert.ts";
+import type { Configuration } from "../../../core/configuration.ts";
+import { Formatter } from "../../../core/journal/boot/format.ts";
+import type { Identity } from "../../../core/journal/identity.ts";
+import { planLayout } from "../../../core/journal/medium/layout.ts";
+import type { Secrets } from "../../../core/journal/secret.ts";
+import type { Limits } from "../../../core/limits.ts";
+import { leaveCluster, RECOVERY_STEP, writingFirstState } from "../../../core/replica/recover.ts";
+import { atOnce } from "../../../core/slices.ts";
+import { STATE_INTEGERS } from "../../../core/state-machine.ts";
+import { COMPACTED, KEYS, LEASES, REVISION } from "../../../core/store/snapshot.ts";
+import type { Store } from "../../../core/store/store.ts";
+import type { Pair } from "../client/answers.ts";
+import { ImageFlash } from "./image.ts";
+import type { Profile } from "./profile.ts";
+import { arenaFor, copyToTree } from "./tree-image.ts";
 
 /** What a backup holds of the store. */
 export interface StoreState {

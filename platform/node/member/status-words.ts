@@ -18,7 +18,7 @@ import {
 	UNFORMATTED,
 	UNKNOWN_FORMAT,
 	UNKNOWN_RECORD,
-} from "../../../core/journal/status";
+} from "../../../core/journal/status.ts";
 
 const RENEW =
 	"formatting erases this member's keys, so copy its flash first. If a majority of the other members runs, they have the data: format a later incarnation of this member and add it with `balsa member replace`";

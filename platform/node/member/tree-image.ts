@@ -2,26 +2,26 @@
  * Moves a state between an arena and the LSM tree of a flash image. A host has the memory for an arena with all keys of
  * profile F, so restoring and recovering work on one. Both ways use the stream that members send to each other.
  */
-import { assert } from "../../../core/assert";
-import { Configuration } from "../../../core/configuration";
-import { type Identity, identitySeed } from "../../../core/journal/identity";
-import type { Journal } from "../../../core/journal/journal";
-import { planLayout } from "../../../core/journal/medium/layout";
-import { SNAPSHOT_DAMAGED } from "../../../core/journal/status";
-import { DATAGRAM_BYTES, type Limits } from "../../../core/limits";
-import { openRuns } from "../../../core/lsm/manifest";
-import { SNAPSHOTS } from "../../../core/lsm/runs";
-import { Tree } from "../../../core/lsm/tree";
-import type { Flash } from "../../../core/ports";
-import { findTree } from "../../../core/replica/lsm/replica";
-import { SnapshotStream } from "../../../core/replica/lsm/stream";
-import { loadingSurvivor, Survivor } from "../../../core/replica/recover";
-import { readConfiguration } from "../../../core/replica/snapshot/load";
-import { SnapshotReader } from "../../../core/replica/snapshot/reader";
-import { atOnce } from "../../../core/slices";
-import { STATE_INTEGERS } from "../../../core/state-machine";
-import { TreeEngine } from "../../../core/store/lsm/engine";
-import { Store } from "../../../core/store/store";
+import { assert } from "../../../core/assert.ts";
+import { Configuration } from "../../../core/configuration.ts";
+import { type Identity, identitySeed } from "../../../core/journal/identity.ts";
+import type { Journal } from "../../../core/journal/journal.ts";
+import { planLayout } from "../../../core/journal/medium/layout.ts";
+import { SNAPSHOT_DAMAGED } from "../../../core/journal/status.ts";
+import { DATAGRAM_BYTES, type Limits } from "../../../core/limits.ts";
+import { openRuns } from "../../../core/lsm/manifest.ts";
+import { SNAPSHOTS } from "../../../core/lsm/runs.ts";
+import { Tree } from "../../../core/lsm/tree.ts";
+import type { Flash } from "../../../core/ports.ts";
+import { findTree } from "../../../core/replica/lsm/replica.ts";
+import { SnapshotStream } from "../../../core/replica/lsm/stream.ts";
+import { loadingSurvivor, Survivor } from "../../../core/replica/recover.ts";
+import { readConfiguration } from "../../../core/replica/snapshot/load.ts";
+import { SnapshotReader } from "../../../core/replica/snapshot/reader.ts";
+import { atOnce } from "../../../core/slices.ts";
+import { STATE_INTEGERS } from "../../../core/state-machine.ts";
+import { TreeEngine } from "../../../core/store/lsm/engine.ts";
+import { Store } from "../../../core/store/store.ts";
 
 /** @returns an empty store that gives the same replies as one of these limits, but has its keys in RAM */
 export function arenaFor({ treeSectors: _, memtableBytes: __, ...limits }: Limits): Store {

@@ -1,7 +1,7 @@
 /** The wiring of the emulated board. An output is a line on the console, and the host gives the inputs and the time. */
-import { SimulatedTimeServer } from "../../simulated/time-server";
-import { Timers } from "../../simulated/timers";
-import { Wiring } from "../../simulated/wiring";
+import { SimulatedTimeServer } from "../../simulated/time-server.ts";
+import { Timers } from "../../simulated/timers.ts";
+import { Wiring } from "../../simulated/wiring.ts";
 import { milliseconds, print, restart } from "../board";
 import { hostSeconds, inputLevel, inputMillivolts, outputLevel, outputOpen } from "./natives";
 

@@ -1,6 +1,6 @@
 /** The wiring of a chip whose image runs on the emulated board. Its time is simulated, and its inputs change by themselves. */
-import { Timers } from "../../simulated/timers";
-import { Wiring } from "../../simulated/wiring";
+import { Timers } from "../../simulated/timers.ts";
+import { Wiring } from "../../simulated/wiring.ts";
 import { print } from "../board";
 
 /** A program takes most of its memory when something happens. So all inputs change at this interval. */

@@ -1,7 +1,7 @@
 /** The natives of an ESP32 on the emulated board. platform/moddable/natives.d.ts and sleep/natives.d.ts document them. */
-import { GAUGE_HEAP_BYTES, GAUGE_HEAP_USED_BYTES } from "../../../core/ports";
+import { GAUGE_HEAP_BYTES, GAUGE_HEAP_USED_BYTES } from "../../../core/ports.ts";
 import { collectGarbage } from "../application/natives";
-import { say, wiring } from "../application/wiring";
+import { say, wiring } from "../application/wiring.ts";
 import {
 	address,
 	counter,
@@ -11,7 +11,7 @@ import {
 	print,
 	RESET_REASON,
 } from "../board";
-import { BoardGauges } from "../gauges";
+import { BoardGauges } from "../gauges.ts";
 import { sleepAndRestart } from "./drivers";
 
 export { lookForRejections, outputDrive, outputsRestartAt } from "../application/natives";
@@ -32,9 +32,9 @@ export {
 	restart,
 } from "../board";
 /** In the place of platform/moddable/gauges.ts, because this engine also counts what is allocated. */
-export { BoardGauges as DeviceGauges } from "../gauges";
+export { BoardGauges as DeviceGauges } from "../gauges.ts";
 export { sleepNoteRead, sleepNoteWrite } from "./drivers";
-export { datagramOpen } from "./loop";
+export { datagramOpen } from "./loop.ts";
 export {
 	espNowOpen,
 	espNowQueue,

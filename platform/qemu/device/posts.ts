@@ -2,10 +2,10 @@
  * The natives of platform/moddable/alerts on the emulated board, which reaches no server. The console shows each post. If a URL is
  * set, the host sends the post (host/emulator/posts.ts). The URL gets there through the settings, because the console is logged.
  */
-import { UNDER_WAY } from "../../../application/alerts/post";
-import { textFrom } from "../../../core/bytes";
+import { UNDER_WAY } from "../../../application/alerts/post.ts";
+import { textFrom } from "../../../core/bytes.ts";
 import { postAnswer } from "../application/natives";
-import { say } from "../application/wiring";
+import { say } from "../application/wiring.ts";
 import { print } from "../board";
 import { settingWrite } from "./drivers";
 

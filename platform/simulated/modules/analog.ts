@@ -1,8 +1,8 @@
 /** The SDK's module `embedded:io/analog`, as its _analog.c behaves on an ESP32. */
 
-import chip from "./chip";
-import { choiceOf, isAmong, MODES } from "./gpio";
-import { freePin, giveBack, Io, type Options, take } from "./io";
+import chip from "./chip.ts";
+import { choiceOf, isAmong, MODES } from "./gpio.ts";
+import { freePin, giveBack, Io, type Options, take } from "./io.ts";
 import wiring from "./wiring";
 
 const RESOLUTION = 12;

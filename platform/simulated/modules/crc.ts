@@ -1,5 +1,5 @@
 /** The SDK's module `crc`, which is written in C. Many drivers of sensors import it. */
-import { type Bytes, bytesOf } from "./io";
+import { type Bytes, bytesOf } from "./io.ts";
 
 type Flag = number | boolean;
 type Parameters = [

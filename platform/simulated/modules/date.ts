@@ -1,5 +1,5 @@
 /** `Date` with the board's clock and time zone, in place of those of the machine that runs the program. */
-import { nowMs, zoneMs } from "./clock";
+import { nowMs, zoneMs } from "./clock.ts";
 import wiring from "./wiring";
 
 const EngineDate = globalThis.Date;

@@ -1,8 +1,8 @@
 /** The SDK's module `embedded:io/digital`, as its digitalbank.c behaves on an ESP32. */
 
-import chip from "./chip";
-import { isMode, MODES } from "./gpio";
-import { freePin, giveBack, Io, type Options, take } from "./io";
+import chip from "./chip.ts";
+import { isMode, MODES } from "./gpio.ts";
+import { freePin, giveBack, Io, type Options, take } from "./io.ts";
 import wiring from "./wiring";
 
 interface DigitalOptions extends Options {

@@ -1,5 +1,5 @@
 /** A DS18B20 as the 1-Wire bus sees it, byte by byte. It has its own supply, and no alarm search. */
-import type { DS18B20 } from "../wiring";
+import type { DS18B20 } from "../wiring.ts";
 import wiring from "./wiring";
 
 export const MATCH_ROM = 0x55;

@@ -1,10 +1,10 @@
 /** The bundler gives these to a program that uses their names. */
-import type { Timer } from "../timers";
+import type { Timer } from "../timers.ts";
 import wiring from "./wiring";
 
-export { default as Date } from "./date";
-export { default as device } from "./provider";
-export { fromArrayBuffer as $fromArrayBuffer, fromString as $fromString } from "./text";
+export { default as Date } from "./date.ts";
+export { default as device } from "./provider.ts";
+export { fromArrayBuffer as $fromArrayBuffer, fromString as $fromString } from "./text.ts";
 
 const LOOKUP_MS = 20;
 /** No socket is simulated, so each name gets this address, which RFC 5737 reserves for examples. */

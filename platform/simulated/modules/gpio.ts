@@ -1,6 +1,6 @@
 /** What the modules for pins have in common. */
-import type { Pins } from "../chips";
-import chip from "./chip";
+import type { Pins } from "../chips.ts";
+import chip from "./chip.ts";
 import wiring from "./wiring";
 
 export const MODES = Object.freeze({

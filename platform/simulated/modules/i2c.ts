@@ -1,7 +1,7 @@
 /** The SDK's module `embedded:io/i2c`, as its _i2c.c behaves on an ESP32. */
-import type { I2CDevice } from "../wiring";
-import chip from "./chip";
-import { type Bytes, bytesOf, checkRange, freePin, giveBack, Io, type Options, take } from "./io";
+import type { I2CDevice } from "../wiring.ts";
+import chip from "./chip.ts";
+import { type Bytes, bytesOf, checkRange, freePin, giveBack, Io, type Options, take } from "./io.ts";
 import wiring from "./wiring";
 
 export interface I2COptions extends Options {

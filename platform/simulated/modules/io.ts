@@ -1,5 +1,5 @@
 /** What the classes of ECMA-419 have in common (builtinCommon.c of the SDK). */
-import { checkedPin, MODES } from "./gpio";
+import { checkedPin, MODES } from "./gpio.ts";
 
 export interface Options {
 	readonly format?: string;

@@ -1,8 +1,8 @@
 /** The SDK's module `onewire`, as its modonewire.c behaves on an ESP32. It reports no error of the bus. */
-import chip from "./chip";
-import { crcOf, MATCH_ROM, Thermometer } from "./ds18b20";
-import { checkedPin, MODES } from "./gpio";
-import { type Bytes, bytesOf } from "./io";
+import chip from "./chip.ts";
+import { crcOf, MATCH_ROM, Thermometer } from "./ds18b20.ts";
+import { checkedPin, MODES } from "./gpio.ts";
+import { type Bytes, bytesOf } from "./io.ts";
 import wiring from "./wiring";
 
 /** The times are those of onewire_bus_impl_rmt.c, in Espressif's component. Each reception ends with an idle line. */

@@ -1,5 +1,5 @@
 /** The SDK's module `pins/digital`, as its digital.c and modGPIO.c behave on an ESP32. */
-import { checkedPin, isMode, MODES } from "./gpio";
+import { checkedPin, isMode, MODES } from "./gpio.ts";
 import wiring from "./wiring";
 
 /** By pin. The mode belongs to the pin, and not to an object: the last one that sets it decides for all. */

@@ -1,12 +1,12 @@
 /** The global `device` and the module `embedded:provider/builtin`, with the default pins of the chip's plain target. */
-import Analog from "./analog";
-import chip from "./chip";
-import Digital from "./digital";
-import I2C from "./i2c";
-import PulseCount from "./pulsecount";
-import PWM from "./pwm";
-import Serial from "./serial";
-import SMBus from "./smbus";
+import Analog from "./analog.ts";
+import chip from "./chip.ts";
+import Digital from "./digital.ts";
+import I2C from "./i2c.ts";
+import PulseCount from "./pulsecount.ts";
+import PWM from "./pwm.ts";
+import Serial from "./serial.ts";
+import SMBus from "./smbus.ts";
 
 export default {
 	io: { Analog, Digital, I2C, PWM, Serial, SMBus, ...(chip.providesPulseCount && { PulseCount }) },

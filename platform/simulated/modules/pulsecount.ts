@@ -2,9 +2,9 @@
  * The SDK's module `embedded:io/pulsecount`, as its _pulsecount.c behaves on an ESP32. It decodes the two signals of a
  * quadrature encoder. While `control` stays at one level, the two edges of a pulse cancel each other.
  */
-import chip from "./chip";
-import { MODES } from "./gpio";
-import { freePin, giveBack, Io, type Options, take } from "./io";
+import chip from "./chip.ts";
+import { MODES } from "./gpio.ts";
+import { freePin, giveBack, Io, type Options, take } from "./io.ts";
 import wiring from "./wiring";
 
 /** The hardware returns to 0 at either limit, so a program must read it before then. */

@@ -1,7 +1,7 @@
 /** The SDK's module `embedded:io/pwm`, as its _pwm.c behaves on an ESP32. */
 
-import chip from "./chip";
-import { checkRange, freePin, giveBack, Io, type Options, take } from "./io";
+import chip from "./chip.ts";
+import { checkRange, freePin, giveBack, Io, type Options, take } from "./io.ts";
 import wiring from "./wiring";
 
 /** host/build/moddable/chips.ts gives the SDK four of the chip's channels. */

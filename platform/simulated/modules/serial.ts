@@ -3,8 +3,8 @@
  * UART, and bytes move at the baud rate. They reach the device in pieces, each of which takes about one step.
  */
 
-import { MODES } from "./gpio";
-import { type Bytes, bytesOf, checkRange, freePin, giveBack, Io, type Options, take } from "./io";
+import { MODES } from "./gpio.ts";
+import { type Bytes, bytesOf, checkRange, freePin, giveBack, Io, type Options, take } from "./io.ts";
 import wiring from "./wiring";
 
 const FIFO_BYTES = 128;

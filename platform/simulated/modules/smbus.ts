@@ -1,6 +1,6 @@
 /** The SDK's module `embedded:io/smbus`: the registers of an I2C device, which most drivers of sensors use. */
-import I2C from "./i2c";
-import { type Bytes, bytesOf } from "./io";
+import I2C from "./i2c.ts";
+import { type Bytes, bytesOf } from "./io.ts";
 
 export default class SMBus extends I2C {
 	readUint8(register: number): number {

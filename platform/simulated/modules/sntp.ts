@@ -1,5 +1,5 @@
 /** The SDK's module `sntp`. It answers with the true time, and fails while the board is in no network. */
-import { setNowMs } from "./clock";
+import { setNowMs } from "./clock.ts";
 import wiring from "./wiring";
 
 const ANSWER_MS = 200;

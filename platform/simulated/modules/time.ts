@@ -1,5 +1,5 @@
 /** The SDK's module `time`, as its modTime.c behaves on an ESP32. */
-import { clock, setNowMs } from "./clock";
+import { clock, setNowMs } from "./clock.ts";
 import wiring from "./wiring";
 
 export default {

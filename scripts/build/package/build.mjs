@@ -23,11 +23,11 @@ if (status !== 0) process.exit(1);
 // These copies import declarations in place of sources, so the options of a user's compiler do not apply to Balsa's code.
 for (const path of ["alerts", "balsa", "page", "recipes"].map((name) => `firmware/application/types/${name}.d.ts`))
 	cpSync(join(ROOT, path), join(FOLDER, path));
-// TypeScript leaves imports without a suffix as they are, and its rules for Node.js need it.
+// The declarations import each other, and a user's compiler looks for x.d.ts under the name x.js.
 for (const name of readdirSync(FOLDER, { recursive: true, encoding: "utf8" }).filter((file) => file.endsWith(".ts"))) {
 	const path = join(FOLDER, name);
 	const text = readFileSync(path, "utf8");
-	writeFileSync(path, text.replace(/(\b(?:from|import)\s*\(?\s*"\.[^"]*)"/g, '$1.js"'));
+	writeFileSync(path, text.replace(/(\b(?:from|import)\s*\(?\s*"\.[^"]*?)(?:\.ts)?"/g, '$1.js"'));
 }
 // `connect` loads find.ts on demand. It gets a bundle with its libraries, because a project does not install those.
 const FIND = join(FOLDER, "host/exports/find.js");
@@ -40,7 +40,7 @@ await build({
 });
 const findApart = {
 	name: "find",
-	setup: (builder) => builder.onResolve({ filter: /^\.\/find$/ }, () => ({ path: "./find.js", external: true })),
+	setup: (builder) => builder.onResolve({ filter: /^\.\/find\.ts$/ }, () => ({ path: "./find.js", external: true })),
 };
 // `balsa/testing` contains its libraries, so that it needs only esbuild.
 const ofTesting = {

@@ -2,8 +2,8 @@
 import { execFileSync } from "node:child_process";
 import { cpSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { ROOT, VERSION } from "../../../host/paths";
-import { writeSensorProject } from "../sensors-page";
+import { ROOT, VERSION } from "../../../host/paths.ts";
+import { writeSensorProject } from "../sensors-page.ts";
 
 /** By name: each combination of the options of `balsa new`. */
 export const NEW: Readonly<Record<string, string[]>> = {

@@ -1,12 +1,12 @@
 /** The API reference: every export of each entry in the `exports` of package.json, and of the public modules for Moddable. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { ROOT } from "../../../host/paths";
-import { partsOf, type Tag } from "./docstring";
-import { anchorOf, code, page, prose, sentence, table } from "./markdown";
-import { basesOf, isInternal, type Member, membersOf, signatureOf, signaturesOf } from "./members";
-import { publicModules } from "./public-modules";
-import { type Declaration, exportsOf, lookUp, moduleAt, type Source, sourceOf, summaryOf } from "./source";
+import { ROOT } from "../../../host/paths.ts";
+import { partsOf, type Tag } from "./docstring.ts";
+import { anchorOf, code, page, prose, sentence, table } from "./markdown.ts";
+import { basesOf, isInternal, type Member, membersOf, signatureOf, signaturesOf } from "./members.ts";
+import { publicModules } from "./public-modules.ts";
+import { type Declaration, exportsOf, lookUp, moduleAt, type Source, sourceOf, summaryOf } from "./source.ts";
 
 /** The entries that a program for boards uses. They share api.md, and each other entry has a page of its own. */
 const MAIN_ENTRIES = ["balsa", "balsa/alerts", "balsa/page", "balsa/recipes", "balsa/testing"];

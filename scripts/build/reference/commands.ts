@@ -1,11 +1,11 @@
 /** The command reference: the help of every `balsa` command. */
 import { join } from "node:path";
 import type { Command, Option } from "commander";
-import { program } from "../../../host/cli/main";
-import { ROOT } from "../../../host/paths";
-import { PROCESS_INPUT } from "../../../host/terminal/input";
-import { PROCESS_OUTPUT } from "../../../host/terminal/output";
-import { anchorOf, code, page, prose, table } from "./markdown";
+import { program } from "../../../host/cli/main.ts";
+import { ROOT } from "../../../host/paths.ts";
+import { PROCESS_INPUT } from "../../../host/terminal/input.ts";
+import { PROCESS_OUTPUT } from "../../../host/terminal/output.ts";
+import { anchorOf, code, page, prose, table } from "./markdown.ts";
 
 /** An option that at least this many commands have is described once, at the top of the page. */
 const COMMON_USES = 15;

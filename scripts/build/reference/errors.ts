@@ -1,12 +1,12 @@
 /** The error reference. Its texts are those of the tables, messages and docstrings of the product. */
 
-import { UNKNOWN_FORMAT } from "../../../core/journal/status";
-import { EXIT_CODES, explanationOf } from "../../../host/terminal/exit";
-import { adviceOf, NEWER_OR_OLD } from "../../../platform/node/member/status-words";
-import { page, prose, sentence, table } from "./markdown";
-import { membersOf } from "./members";
-import { type Message, messagesIn } from "./messages";
-import { exportsOf, sourceOf } from "./source";
+import { UNKNOWN_FORMAT } from "../../../core/journal/status.ts";
+import { EXIT_CODES, explanationOf } from "../../../host/terminal/exit.ts";
+import { adviceOf, NEWER_OR_OLD } from "../../../platform/node/member/status-words.ts";
+import { page, prose, sentence, table } from "./markdown.ts";
+import { membersOf } from "./members.ts";
+import { type Message, messagesIn } from "./messages.ts";
+import { exportsOf, sourceOf } from "./source.ts";
 
 export interface Code {
 	readonly name: string;

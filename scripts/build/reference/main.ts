@@ -4,8 +4,8 @@
  */
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { ROOT, VERSION } from "../../../host/paths";
-import { FOLDER, referencePages } from "./pages";
+import { ROOT, VERSION } from "../../../host/paths.ts";
+import { FOLDER, referencePages } from "./pages.ts";
 
 const pages = referencePages();
 rmSync(FOLDER, { recursive: true, force: true });

@@ -1,6 +1,6 @@
 /** The signatures of declarations as their sources spell them, and the public members of classes and interfaces. */
 import type { Node } from "@babel/types";
-import { type Declaration, docstringOf, lookUp, type Source, textOf } from "./source";
+import { type Declaration, docstringOf, lookUp, type Source, textOf } from "./source.ts";
 
 export interface Member {
 	readonly name: string;

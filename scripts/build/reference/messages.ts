@@ -2,8 +2,8 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { type Node, traverseFast } from "@babel/types";
-import { ROOT } from "../../../host/paths";
-import { lookUp, type Source, sourceOf, textOf } from "./source";
+import { ROOT } from "../../../host/paths.ts";
+import { lookUp, type Source, sourceOf, textOf } from "./source.ts";
 
 export interface Message {
 	/** The error's name, for example NO_CLUSTER. */

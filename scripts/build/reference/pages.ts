@@ -1,10 +1,10 @@
 /** All pages of docs/reference. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { ROOT } from "../../../host/paths";
-import { apiPages } from "./api";
-import { commandsPage } from "./commands";
-import { errorsPage } from "./errors";
+import { ROOT } from "../../../host/paths.ts";
+import { apiPages } from "./api.ts";
+import { commandsPage } from "./commands.ts";
+import { errorsPage } from "./errors.ts";
 
 export const FOLDER = join(ROOT, "docs/reference");
 

@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { parse } from "@babel/parser";
 import type { Identifier, Node, Statement, StringLiteral } from "@babel/types";
-import { ROOT } from "../../../host/paths";
+import { ROOT } from "../../../host/paths.ts";
 
 export interface Source {
 	/** From the root of the repository. */
@@ -52,7 +52,7 @@ export function summaryOf({ text }: Source): string {
 
 /** @returns the source that a relative import names; undefined for a library */
 function imported({ path }: Source, specifier: string): Source | undefined {
-	return specifier.startsWith(".") ? moduleAt(join(dirname(path), specifier)) : undefined;
+	return specifier.startsWith(".") ? moduleAt(join(dirname(path), specifier.replace(/\.ts$/, ""))) : undefined;
 }
 
 /** @param stem the path of a module without its suffix */

@@ -1,21 +1,21 @@
 /** Ages the flash of boards that are off: the host runs their members, which is much quicker than the boards are. */
 import { readFileSync } from "node:fs";
-import { DELETE_RANGE, PUT, REGISTER } from "../../../core/command";
-import type { Limits } from "../../../core/limits";
-import type { Network } from "../../../core/ports";
-import { LEADER } from "../../../core/raft/data/role";
-import { DONE, reasonName } from "../../../core/reasons";
-import { LsmReplica } from "../../../core/replica/lsm/replica";
-import type { Member } from "../../../core/replica/member";
-import { expect } from "../../../host/emulator/expect";
-import { writeFlash } from "../../../host/emulator/flash-file";
-import { dotted, MEMBER_PORT } from "../../../host/emulator/switch/addresses";
-import { QUICK_CIPHER } from "../../../host/testing/cipher";
-import { addressNumber } from "../../../platform/node/drivers/network";
-import { ImageFlash } from "../../../platform/node/member/image";
-import { BenchNode } from "../../../sim/bench/node";
-import { Random } from "../../../sim/random";
-import type { Boards } from "./boards";
+import { DELETE_RANGE, PUT, REGISTER } from "../../../core/command.ts";
+import type { Limits } from "../../../core/limits.ts";
+import type { Network } from "../../../core/ports.ts";
+import { LEADER } from "../../../core/raft/data/role.ts";
+import { DONE, reasonName } from "../../../core/reasons.ts";
+import { LsmReplica } from "../../../core/replica/lsm/replica.ts";
+import type { Member } from "../../../core/replica/member.ts";
+import { expect } from "../../../host/emulator/expect.ts";
+import { writeFlash } from "../../../host/emulator/flash-file.ts";
+import { dotted, MEMBER_PORT } from "../../../host/emulator/switch/addresses.ts";
+import { QUICK_CIPHER } from "../../../host/testing/cipher.ts";
+import { addressNumber } from "../../../platform/node/drivers/network.ts";
+import { ImageFlash } from "../../../platform/node/member/image.ts";
+import { BenchNode } from "../../../sim/bench/node.ts";
+import { Random } from "../../../sim/random.ts";
+import type { Boards } from "./boards.ts";
 
 /** Simulated time within which the members must do what they are asked. */
 const PATIENCE_MS = 60_000;

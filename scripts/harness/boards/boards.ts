@@ -1,20 +1,20 @@
 /** A fresh cluster of five boards for a test, with a client and functions that check the cluster. */
 import { mkdirSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { Configuration } from "../../../core/configuration";
-import { LEADER } from "../../../core/raft/data/role";
-import { roleName } from "../../../core/wire/status";
-import { buildFirmware, buildProgress } from "../../../host/build/board-firmware";
-import type { LocalProfile } from "../../../host/build/board-options";
-import type { Cluster } from "../../../host/emulator/cluster";
-import { keyOf } from "../../../host/emulator/cluster-key";
-import { expect, waitFor } from "../../../host/emulator/expect";
-import { startLocalCluster } from "../../../host/emulator/local-cluster";
-import { isAlive } from "../../../host/emulator/state";
-import { ROOT } from "../../../host/paths";
-import { BalsaClient, type Status } from "../../../platform/node/client/client";
-import { profileNamed, SMALL_PARTITION_BYTES } from "../../../platform/node/member/profile";
-import { Consoles } from "./consoles";
+import { Configuration } from "../../../core/configuration.ts";
+import { LEADER } from "../../../core/raft/data/role.ts";
+import { roleName } from "../../../core/wire/status.ts";
+import { buildFirmware, buildProgress } from "../../../host/build/board-firmware.ts";
+import type { LocalProfile } from "../../../host/build/board-options.ts";
+import type { Cluster } from "../../../host/emulator/cluster.ts";
+import { keyOf } from "../../../host/emulator/cluster-key.ts";
+import { expect, waitFor } from "../../../host/emulator/expect.ts";
+import { startLocalCluster } from "../../../host/emulator/local-cluster.ts";
+import { isAlive } from "../../../host/emulator/state.ts";
+import { ROOT } from "../../../host/paths.ts";
+import { BalsaClient, type Status } from "../../../platform/node/client/client.ts";
+import { profileNamed, SMALL_PARTITION_BYTES } from "../../../platform/node/member/profile.ts";
+import { Consoles } from "./consoles.ts";
 
 /** The longest election timeout in the default configuration. */
 export const ELECTION_TIMEOUT_MS = new Configuration(1).electionMsMax;

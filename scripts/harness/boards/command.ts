@@ -1,9 +1,9 @@
 /** Runs the `balsa` command as people type it, with the cluster of a test. */
-import { SWITCH_OFF } from "../../../host/admin/cautions";
-import { main } from "../../../host/cli/main";
-import { expect } from "../../../host/emulator/expect";
-import { statePath } from "../../../host/emulator/state";
-import type { Boards } from "./boards";
+import { SWITCH_OFF } from "../../../host/admin/cautions.ts";
+import { main } from "../../../host/cli/main.ts";
+import { expect } from "../../../host/emulator/expect.ts";
+import { statePath } from "../../../host/emulator/state.ts";
+import type { Boards } from "./boards.ts";
 
 export interface CommandReport {
 	readonly command: string;

@@ -1,5 +1,5 @@
 /** Counts and checks what the boards of a test print on their consoles. */
-import { expect } from "../../../host/emulator/expect";
+import { expect } from "../../../host/emulator/expect.ts";
 
 // These texts come from core/text/event-text.ts.
 const LEADS = /^leads term (\d+) /;

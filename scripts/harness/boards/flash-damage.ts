@@ -1,14 +1,14 @@
 /** Damages the flash file of a board without power, and does what the board's refusal says, if there is one. */
 import { closeSync, openSync, readFileSync, truncateSync, writeSync } from "node:fs";
-import { ROLE_VOTER } from "../../../core/configuration";
-import { expect, waitFor } from "../../../host/emulator/expect";
-import { MEMBERS } from "../../../host/emulator/local-cluster";
-import { PARTITION_BYTES } from "../../../platform/node/drivers/flash";
-import { Refusal } from "../../../platform/node/refusal";
-import type { Random } from "../../../sim/random";
-import type { Boards } from "./boards";
-import { balsa } from "./command";
-import type { Writers } from "./writers";
+import { ROLE_VOTER } from "../../../core/configuration.ts";
+import { expect, waitFor } from "../../../host/emulator/expect.ts";
+import { MEMBERS } from "../../../host/emulator/local-cluster.ts";
+import { PARTITION_BYTES } from "../../../platform/node/drivers/flash.ts";
+import { Refusal } from "../../../platform/node/refusal.ts";
+import type { Random } from "../../../sim/random.ts";
+import type { Boards } from "./boards.ts";
+import { balsa } from "./command.ts";
+import type { Writers } from "./writers.ts";
 
 const DAMAGES = [
 	"flipped bits",

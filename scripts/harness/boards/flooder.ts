@@ -5,7 +5,7 @@
 import { type ChildProcess, fork } from "node:child_process";
 import { once } from "node:events";
 import { fileURLToPath } from "node:url";
-import { directSocket } from "../../../platform/node/drivers/network";
+import { directSocket } from "../../../platform/node/drivers/network.ts";
 
 /**
  * The datagrams and their targets: each target gets `perSecond` datagrams, one after the other and again from the
@@ -41,7 +41,7 @@ export class Flooder {
 
 	static async start(): Promise<Flooder> {
 		const child = fork(fileURLToPath(import.meta.url), [], {
-			execArgv: ["--import", "tsx"],
+			execArgv: [],
 			serialization: "advanced",
 			stdio: ["ignore", "inherit", "inherit", "ipc"],
 		});

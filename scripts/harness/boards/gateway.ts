@@ -1,6 +1,6 @@
 /** A gateway in this process, in front of the boards of a test. */
-import { Gateway } from "../../../host/gateway/gateway";
-import type { Boards } from "./boards";
+import { Gateway } from "../../../host/gateway/gateway.ts";
+import type { Boards } from "./boards.ts";
 
 const ANY_PORT = "127.0.0.1:0";
 

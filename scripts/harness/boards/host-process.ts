@@ -2,11 +2,11 @@
 import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { dirname, join } from "node:path";
-import type { Cluster } from "../../../host/emulator/cluster";
-import { Unmet } from "../../../host/emulator/expect";
-import { ROOT } from "../../../host/paths";
-import { spawnTied } from "../../../host/system/tied";
-import { freePort } from "../ports";
+import type { Cluster } from "../../../host/emulator/cluster.ts";
+import { Unmet } from "../../../host/emulator/expect.ts";
+import { ROOT } from "../../../host/paths.ts";
+import { spawnTied } from "../../../host/system/tied.ts";
+import { freePort } from "../ports.ts";
 
 const START_MS = 60_000;
 

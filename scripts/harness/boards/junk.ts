@@ -1,12 +1,12 @@
 /** Creates thousands of datagrams that a member must drop, for floods. */
 
-import { DATAGRAM_BYTES } from "../../../core/limits";
-import { APPEND_RESPONSE } from "../../../core/raft/data/messages";
-import { BODY_OFFSET, Frame, HELLO_FLAG, TAG_BYTES } from "../../../core/wire/frame";
-import type { Incarnation } from "../../../platform/node/client/membership";
-import type { ClusterId } from "../../../platform/node/drivers/cluster-id";
-import { Random } from "../../../sim/random";
-import type { Recorded } from "./recorded";
+import { DATAGRAM_BYTES } from "../../../core/limits.ts";
+import { APPEND_RESPONSE } from "../../../core/raft/data/messages.ts";
+import { BODY_OFFSET, Frame, HELLO_FLAG, TAG_BYTES } from "../../../core/wire/frame.ts";
+import type { Incarnation } from "../../../platform/node/client/membership.ts";
+import type { ClusterId } from "../../../platform/node/drivers/cluster-id.ts";
+import { Random } from "../../../sim/random.ts";
+import type { Recorded } from "./recorded.ts";
 
 /** Kinds of datagrams in a flood. */
 export const FLOOD_KINDS = Object.freeze(["random", "mutated", "other-cluster", "wrong-tag", "stranger"] as const);

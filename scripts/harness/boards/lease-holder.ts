@@ -1,9 +1,9 @@
 /** A client with many leases, which it keeps alive one after the other. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { DONE } from "../../../core/reasons";
-import { expect } from "../../../host/emulator/expect";
-import type { BalsaClient } from "../../../platform/node/client/client";
-import type { Boards } from "./boards";
+import { DONE } from "../../../core/reasons.ts";
+import { expect } from "../../../host/emulator/expect.ts";
+import type { BalsaClient } from "../../../platform/node/client/client.ts";
+import type { Boards } from "./boards.ts";
 
 const SECONDS = 30;
 /** Time between two keep-alives. */

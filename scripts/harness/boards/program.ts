@@ -1,8 +1,8 @@
 /** Shared by the commands with five boards: `npm run check -- demo`, chaos, rolling, allocation and flood. */
 import type { Command } from "commander";
-import { checkTools } from "../../../host/emulator/machines/emulator";
-import { endingCode, onEnding } from "../../../host/system/ending";
-import { Boards, firmware } from "./boards";
+import { checkTools } from "../../../host/emulator/machines/emulator.ts";
+import { endingCode, onEnding } from "../../../host/system/ending.ts";
+import { Boards, firmware } from "./boards.ts";
 
 /** Prints a line for people; prints nothing with `--json`. */
 export type Say = (line: string) => void;

@@ -1,10 +1,10 @@
 /** Datagrams of a running cluster, recorded by the switch, for tests that send them again. */
 import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { CLIENT_ID, RECEIVER_AT, SENDER_AT } from "../../../core/wire/frame";
-import { pause } from "../../../host/emulator/expect";
-import { datagramsOf } from "../dissect";
-import type { Boards } from "./boards";
+import { CLIENT_ID, RECEIVER_AT, SENDER_AT } from "../../../core/wire/frame.ts";
+import { pause } from "../../../host/emulator/expect.ts";
+import { datagramsOf } from "../dissect.ts";
+import type { Boards } from "./boards.ts";
 
 export interface Recorded {
 	/** Id of the member that the datagram is for. */

@@ -1,5 +1,5 @@
 /** Measures whether clients are served all the time: records when any member acknowledged a write. */
-import { waitFor } from "../../../host/emulator/expect";
+import { waitFor } from "../../../host/emulator/expect.ts";
 
 /** Interruptions of the service, in milliseconds, one for each time that an action was repeated. */
 export interface Interruptions {

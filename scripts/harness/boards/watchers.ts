@@ -2,11 +2,11 @@
  * Watches of single keys, each of which checks that it is told every write once and in order. A watch that is slower than
  * the writers ends as COMPACTED, and begins again.
  */
-import { COMPACTED } from "../../../core/reasons";
-import { expect } from "../../../host/emulator/expect";
-import type { BalsaClient } from "../../../platform/node/client/client";
-import { WatchFailure } from "../../../platform/node/client/watch";
-import type { Boards } from "./boards";
+import { COMPACTED } from "../../../core/reasons.ts";
+import { expect } from "../../../host/emulator/expect.ts";
+import type { BalsaClient } from "../../../platform/node/client/client.ts";
+import { WatchFailure } from "../../../platform/node/client/watch.ts";
+import type { Boards } from "./boards.ts";
 
 export class Watchers {
 	/** Events that all watches were told. */

@@ -2,9 +2,9 @@
  * A client that writes its own keys and remembers the answers. Afterwards it checks that no acknowledged write is lost
  * and that no write was applied twice.
  */
-import { DONE, KEY_NOT_FOUND, OUTCOME_UNKNOWN, reasonName } from "../../../core/reasons";
-import { expect, pause } from "../../../host/emulator/expect";
-import type { Answer, BalsaClient } from "../../../platform/node/client/client";
+import { DONE, KEY_NOT_FOUND, OUTCOME_UNKNOWN, reasonName } from "../../../core/reasons.ts";
+import { expect, pause } from "../../../host/emulator/expect.ts";
+import type { Answer, BalsaClient } from "../../../platform/node/client/client.ts";
 
 /** What a key must hold: its version counts the writes that were applied to it. */
 export interface KeyRecord {

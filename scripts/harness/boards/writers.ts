@@ -1,7 +1,7 @@
 /** Several clients that write at the same time, and the sum of their results. */
-import { waitFor } from "../../../host/emulator/expect";
-import { type Boards, ELECTION_MS_MAX } from "./boards";
-import { Writer } from "./writer";
+import { waitFor } from "../../../host/emulator/expect.ts";
+import { type Boards, ELECTION_MS_MAX } from "./boards.ts";
+import { Writer } from "./writer.ts";
 
 export class Writers {
 	readonly #boards: Boards;

@@ -2,9 +2,9 @@
 import { randomInt } from "node:crypto";
 import { createSocket, type Socket } from "node:dgram";
 import { once } from "node:events";
-import { DEFAULT_PORT } from "../../../firmware/board/identity";
-import type { Air, Datagram } from "../../../host/testing/esp32/air";
-import { addressName, addressNumber } from "../../../platform/node/drivers/network";
+import { DEFAULT_PORT } from "../../../firmware/board/identity.ts";
+import type { Air, Datagram } from "../../../host/testing/esp32/air.ts";
+import { addressName, addressNumber } from "../../../platform/node/drivers/network.ts";
 
 /** Gives each chip a socket at its own address, which is one of the loopback network. */
 export async function bridge(air: Air): Promise<Socket[]> {

@@ -2,11 +2,11 @@
 import { execFileSync } from "node:child_process";
 import { closeSync, constants, openSync, readSync, rmSync, symlinkSync, writeSync } from "node:fs";
 import { join } from "node:path";
-import { HOST_COMPILER } from "../../../host/build/toolchain/engine";
-import { compileObjects, linkTool } from "../../../host/build/toolchain/objects";
-import { ROOT } from "../../../host/paths";
-import type { Chip } from "../../../host/testing/esp32/chip";
-import type { Random } from "../../../sim/random";
+import { HOST_COMPILER } from "../../../host/build/toolchain/engine.ts";
+import { compileObjects, linkTool } from "../../../host/build/toolchain/objects.ts";
+import { ROOT } from "../../../host/paths.ts";
+import type { Chip } from "../../../host/testing/esp32/chip.ts";
+import type { Random } from "../../../sim/random.ts";
 
 /** How often each fault has happened. */
 export type Faults = Record<"lost" | "doubled" | "changed" | "late" | "unplugged", number>;

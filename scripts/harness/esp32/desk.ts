@@ -3,15 +3,15 @@ import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { readSecrets } from "../../../core/journal/secret";
-import { formatCluster } from "../../../firmware/board/identity";
-import { journalOwner } from "../../../firmware/board/journal-owner";
-import type { Adoption } from "../../../host/cli/boards/adopt/adopt";
-import { Air } from "../../../host/testing/esp32/air";
-import { Chip } from "../../../host/testing/esp32/chip";
-import { readSecretFile } from "../../../platform/node/files/secret-file";
-import { Random } from "../../../sim/random";
-import { buildPtyTool, Cable } from "./cable";
+import { readSecrets } from "../../../core/journal/secret.ts";
+import { formatCluster } from "../../../firmware/board/identity.ts";
+import { journalOwner } from "../../../firmware/board/journal-owner.ts";
+import type { Adoption } from "../../../host/cli/boards/adopt/adopt.ts";
+import { Air } from "../../../host/testing/esp32/air.ts";
+import { Chip } from "../../../host/testing/esp32/chip.ts";
+import { readSecretFile } from "../../../platform/node/files/secret-file.ts";
+import { Random } from "../../../sim/random.ts";
+import { buildPtyTool, Cable } from "./cable.ts";
 
 const STEP_MS = 5;
 

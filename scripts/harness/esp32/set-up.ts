@@ -1,9 +1,9 @@
 /** One set-up of five boards under faults. The seed chooses the faults, but real terminals decide when bytes arrive. */
 import assert from "node:assert/strict";
-import { adopt } from "../../../host/cli/boards/adopt/adopt";
-import { CommandFailure } from "../../../host/terminal/exit";
-import { Random } from "../../../sim/random";
-import { Desk } from "./desk";
+import { adopt } from "../../../host/cli/boards/adopt/adopt.ts";
+import { CommandFailure } from "../../../host/terminal/exit.ts";
+import { Random } from "../../../sim/random.ts";
+import { Desk } from "./desk.ts";
 
 const BOARDS = 5;
 /** A set-up takes about so many writes of a board, and so many steps. */

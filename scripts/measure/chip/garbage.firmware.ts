@@ -1,6 +1,6 @@
 /** Counts what 10,000 writes allocate in the SDK's own engine: five nodes with a key. */
-import { NATIVE_CIPHER } from "../../../platform/native/cipher";
-import { measure, SHAPES } from "../../../sim/bench/run";
+import { NATIVE_CIPHER } from "../../../platform/native/cipher.ts";
+import { measure, SHAPES } from "../../../sim/bench/run.ts";
 
 /** Of platform/moddable/host/main.c. */
 declare function print(line: string): void;

@@ -1,9 +1,9 @@
 /** Runs writes in the engine of a Moddable SDK, preloaded and frozen by its linker as for a chip. */
 
 import { join } from "node:path";
-import { buildForHost } from "../../../host/build/moddable/host";
-import { ROOT } from "../../../host/paths";
-import { must } from "../../../host/system/process";
+import { buildForHost } from "../../../host/build/moddable/host.ts";
+import { ROOT } from "../../../host/paths.ts";
+import { must } from "../../../host/system/process.ts";
 
 /** Prints a line of JSON. @returns an exit code: 1 if the writes have allocated */
 export async function countGarbage(sdk: string): Promise<number> {

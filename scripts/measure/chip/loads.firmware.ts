@@ -2,13 +2,13 @@
  * An entry, and then the loads of the chips' model, on five nodes with a key. A line tells how many marks the board has
  * passed at a load's end. A mark stops the watchdog, and the second one starts the model.
  */
-import { PROFILE_M } from "../../../core/limits";
-import { NATIVE_CIPHER } from "../../../platform/native/cipher";
+import { PROFILE_M } from "../../../core/limits.ts";
+import { NATIVE_CIPHER } from "../../../platform/native/cipher.ts";
 import { exit, stopWatchdog as mark, print } from "../../../platform/qemu/board";
-import { BenchCluster } from "../../../sim/bench/cluster";
-import { BenchClient } from "../../../sim/bench/requests";
-import { FLASH_BYTES, measure, PAYLOAD_BYTES, SHAPES } from "../../../sim/bench/run";
-import { boardMeter } from "../firmware/meter";
+import { BenchCluster } from "../../../sim/bench/cluster.ts";
+import { BenchClient } from "../../../sim/bench/requests.ts";
+import { FLASH_BYTES, measure, PAYLOAD_BYTES, SHAPES } from "../../../sim/bench/run.ts";
+import { boardMeter } from "../firmware/meter.ts";
 
 const PUTS = 32;
 const IDLE_SECONDS = 3;

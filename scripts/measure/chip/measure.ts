@@ -1,16 +1,16 @@
 /** Runs the code of a flashed image on RV32IMC, and counts what the model of the chips needs. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { type BuildOptions, type BuildResult, buildBoard } from "../../../host/build/emulated/build";
-import { boardParameters } from "../../../host/build/emulated/emulator";
-import type { Natives } from "../../../host/build/natives/natives";
-import { inFolder } from "../../../host/build/toolchain/bytecode";
-import { HOST_COMPILER } from "../../../host/build/toolchain/engine";
-import { EXTERNAL_MEMORY } from "../../../host/build/toolchain/memory";
-import { RISCV } from "../../../host/build/toolchain/processors";
-import { ROOT } from "../../../host/paths";
-import { must } from "../../../host/system/process";
-import { type Cache, CHIP_MODELS, LINE_BYTES, millisecondsOf } from "./model";
+import { type BuildOptions, type BuildResult, buildBoard } from "../../../host/build/emulated/build.ts";
+import { boardParameters } from "../../../host/build/emulated/emulator.ts";
+import type { Natives } from "../../../host/build/natives/natives.ts";
+import { inFolder } from "../../../host/build/toolchain/bytecode.ts";
+import { HOST_COMPILER } from "../../../host/build/toolchain/engine.ts";
+import { EXTERNAL_MEMORY } from "../../../host/build/toolchain/memory.ts";
+import { RISCV } from "../../../host/build/toolchain/processors.ts";
+import { ROOT } from "../../../host/paths.ts";
+import { must } from "../../../host/system/process.ts";
+import { type Cache, CHIP_MODELS, LINE_BYTES, millisecondsOf } from "./model.ts";
 
 /** What a user flashes: the image of `npm run build:esp32` and `balsa esp32 build`, or that of a plain `mcconfig`. */
 export const IMAGES = Object.freeze({

@@ -1,7 +1,7 @@
 /** `npm run bench -- --cluster`: what a client feels, as a table in Markdown. Clusters that are compared take turns. */
 import { availableParallelism, loadavg } from "node:os";
-import { failOver, type Load, type Result, runLoad } from "./load";
-import type { Subject } from "./subject";
+import { failOver, type Load, type Result, runLoad } from "./load.ts";
+import type { Subject } from "./subject.ts";
 
 export interface Plan {
 	/** Of each load on each cluster; the best one counts. */

@@ -1,9 +1,9 @@
 /** etcd for the benchmark: processes on loopback with its defaults, so with synchronous writes. Clients ask the leader. */
 import { once } from "node:events";
-import { waitFor } from "../../../host/emulator/expect";
-import { EtcdClient } from "../../harness/etcd-client";
-import { EtcdProgram, findEtcd } from "../../harness/etcd-program";
-import type { Caller, Watched } from "./subject";
+import { waitFor } from "../../../host/emulator/expect.ts";
+import { EtcdClient } from "../../harness/etcd-client.ts";
+import { EtcdProgram, findEtcd } from "../../harness/etcd-program.ts";
+import type { Caller, Watched } from "./subject.ts";
 
 const ELECTION_MS = 30_000;
 

@@ -1,5 +1,5 @@
 /** Closed loops of calls: each of a number of loops makes its next call when it has the answer to the last one. */
-import type { Subject } from "./subject";
+import type { Subject } from "./subject.ts";
 
 export interface Load {
 	readonly call: "put" | "get";

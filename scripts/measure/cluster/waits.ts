@@ -1,8 +1,8 @@
 /** `npm run bench -- --cluster --recovery`: the two waits that users feel, as a table in Markdown. Clusters take turns. */
 import { availableParallelism, loadavg } from "node:os";
 import { setTimeout } from "node:timers/promises";
-import { failOver } from "./load";
-import type { Watched } from "./subject";
+import { failOver } from "./load.ts";
+import type { Watched } from "./subject.ts";
 
 const KEY = "watched";
 /** Of each cluster that is started. */

@@ -1,11 +1,11 @@
 /** Leads the ESP32's firmware through what takes most memory. A node takes all of its own at its start, so it stays empty. */
 
-import { Board } from "../../../firmware/board/board";
-import { checkedLine } from "../../../firmware/board/serial/checked-line";
-import { LINE_BYTES_MAX } from "../../../firmware/board/serial/line";
-import { state } from "../../../firmware/emulated/chip/stand-ins";
+import { Board } from "../../../firmware/board/board.ts";
+import { checkedLine } from "../../../firmware/board/serial/checked-line.ts";
+import { LINE_BYTES_MAX } from "../../../firmware/board/serial/line.ts";
+import { state } from "../../../firmware/emulated/chip/stand-ins.ts";
 import { exit, flashSetTimes, stopWatchdog } from "../../../platform/qemu/board";
-import { report } from "../firmware/footprint.firmware";
+import { report } from "../firmware/footprint.firmware.ts";
 
 export const CLUSTER = "5d1c0a7be2f94c36";
 export const KEY = "ab".repeat(32);

@@ -3,14 +3,14 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Plugin } from "esbuild";
-import type { BoardProfile } from "../../../host/build/board-options";
-import { buildBoard } from "../../../host/build/emulated/build";
-import { EmulatedBoard } from "../../../host/build/emulated/emulator";
-import { KEYED_MEMORY } from "../../../host/build/toolchain/memory";
-import type { Processor } from "../../../host/build/toolchain/processors";
-import { writeFlash } from "../../../host/emulator/flash-file";
-import { ROOT } from "../../../host/paths";
-import { profileNamed } from "../../../platform/node/member/profile";
+import type { BoardProfile } from "../../../host/build/board-options.ts";
+import { buildBoard } from "../../../host/build/emulated/build.ts";
+import { EmulatedBoard } from "../../../host/build/emulated/emulator.ts";
+import { KEYED_MEMORY } from "../../../host/build/toolchain/memory.ts";
+import type { Processor } from "../../../host/build/toolchain/processors.ts";
+import { writeFlash } from "../../../host/emulator/flash-file.ts";
+import { ROOT } from "../../../host/paths.ts";
+import { profileNamed } from "../../../platform/node/member/profile.ts";
 
 const TIMEOUT_MS = 300_000;
 /** By profile: its manifest, the program, and what the console must show. */
@@ -29,7 +29,7 @@ const BUILDS = Object.freeze({
 
 function standInFor(module: string, natives: string): string {
 	if (module !== "natives")
-		return `import { SDK } from "../../../firmware/emulated/chip/stand-ins"; export default SDK["${module}"];`;
+		return `import { SDK } from "../../../firmware/emulated/chip/stand-ins.ts"; export default SDK["${module}"];`;
 	const names =
 		readFileSync(join(ROOT, "platform/moddable/natives.js"), "utf8").match(/(?<=^export function )\w+/gm) ?? [];
 	return `import { native } from "${natives}"; ${names.map((name) => `export const ${name} = native("${name}");`).join("")}`;
@@ -53,7 +53,10 @@ export const standIns = (natives = "../../../firmware/emulated/chip/stand-ins"):
 export const NO_UPDATES: Plugin = {
 	name: "no-updates",
 	setup({ onLoad, onResolve }) {
-		onResolve({ filter: /platform\/native\/(firmware|update)$/ }, () => ({ namespace: "no-updates", path: "update" }));
+		onResolve({ filter: /platform\/native\/(firmware\.ts|update)$/ }, () => ({
+			namespace: "no-updates",
+			path: "update",
+		}));
 		onLoad({ filter: /./, namespace: "no-updates" }, () => ({
 			contents: "export const NATIVE_FIRMWARE = Object.freeze({ state: () => 0 }); export function limitTrial() {}",
 		}));

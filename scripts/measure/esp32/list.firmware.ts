@@ -1,7 +1,7 @@
 /** Counts the instructions of `Cluster.list` in the ESP32's whole firmware, beside examples/pump. */
-import type { Cluster } from "../../../application/cluster";
+import type { Cluster } from "../../../application/cluster.ts";
 import { microseconds, print, stopWatchdog } from "../../../platform/qemu/board";
-import { besidePump, fill } from "./pump.firmware";
+import { besidePump, fill } from "./pump.firmware.ts";
 
 /** Enough for the garbage collector to take its share. */
 const ROUNDS = 10;

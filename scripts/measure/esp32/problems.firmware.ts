@@ -1,14 +1,14 @@
 /** Counts the instructions of the longest turn while five boards have many alarms, beside examples/pump. */
-import { beginAlerts } from "../../../application/alerts/sender";
-import { Cluster } from "../../../application/cluster";
-import { alarm, problems } from "../../../application/problems/recipes";
-import { bytesOf } from "../../../core/client/recipes/names";
-import type { Relay } from "../../../core/replica/calls/problem-relay";
-import { encodeReport } from "../../../core/text/problem-report";
-import { RELAYED_BYTES_MAX } from "../../../core/wire/problems";
+import { beginAlerts } from "../../../application/alerts/sender.ts";
+import { Cluster } from "../../../application/cluster.ts";
+import { alarm, problems } from "../../../application/problems/recipes.ts";
+import { bytesOf } from "../../../core/client/recipes/names.ts";
+import type { Relay } from "../../../core/replica/calls/problem-relay.ts";
+import { encodeReport } from "../../../core/text/problem-report.ts";
+import { RELAYED_BYTES_MAX } from "../../../core/wire/problems.ts";
 import { microseconds, print, stopWatchdog } from "../../../platform/qemu/board";
-import { run } from "./budget.firmware";
-import { allocated, besidePump } from "./pump.firmware";
+import { run } from "./budget.firmware.ts";
+import { allocated, besidePump } from "./pump.firmware.ts";
 
 const BOARDS = 5;
 const ROUNDS = 10;

@@ -1,7 +1,7 @@
 /** Runs examples/pump with the ESP32's whole firmware, fills its store, and counts what it allocates while nothing changes. */
-import type { Cluster } from "../../../application/cluster";
+import type { Cluster } from "../../../application/cluster.ts";
 import pump from "../../../examples/pump/main.js";
-import { state } from "../../../firmware/emulated/chip/stand-ins";
+import { state } from "../../../firmware/emulated/chip/stand-ins.ts";
 import {
 	CHUNK_BYTES_ALLOCATED,
 	counter,
@@ -11,8 +11,8 @@ import {
 	SLOTS_ALLOCATED,
 	stopWatchdog,
 } from "../../../platform/qemu/board";
-import { report } from "../firmware/footprint.firmware";
-import { CLUSTER, run } from "./budget.firmware";
+import { report } from "../firmware/footprint.firmware.ts";
+import { CLUSTER, run } from "./budget.firmware.ts";
 
 const STEP_MS = 20;
 const QUIET_MS = 60_000;

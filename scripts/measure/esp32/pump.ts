@@ -1,16 +1,16 @@
 /** Measures the XS memory that examples/pump leaves free: on the emulated board, in the pools of an application's manifest. */
 import { join } from "node:path";
 import type { Plugin } from "esbuild";
-import { Configuration, ROLE_LEARNER, ROLE_VOTER } from "../../../core/configuration";
-import { SECRET_BYTES } from "../../../core/journal/secret";
-import { buildBoard } from "../../../host/build/emulated/build";
-import { defaultCreation } from "../../../host/build/moddable/manifest";
-import { KEYED_MEMORY, SLOT_BYTES } from "../../../host/build/toolchain/memory";
-import type { Processor } from "../../../host/build/toolchain/processors";
-import { ROOT } from "../../../host/paths";
-import { formattedImage } from "../../../platform/node/member/image";
-import { profileNamed } from "../../../platform/node/member/profile";
-import { NO_UPDATES, runOnBoard, standIns } from "./budget";
+import { Configuration, ROLE_LEARNER, ROLE_VOTER } from "../../../core/configuration.ts";
+import { SECRET_BYTES } from "../../../core/journal/secret.ts";
+import { buildBoard } from "../../../host/build/emulated/build.ts";
+import { defaultCreation } from "../../../host/build/moddable/manifest.ts";
+import { KEYED_MEMORY, SLOT_BYTES } from "../../../host/build/toolchain/memory.ts";
+import type { Processor } from "../../../host/build/toolchain/processors.ts";
+import { ROOT } from "../../../host/paths.ts";
+import { formattedImage } from "../../../platform/node/member/image.ts";
+import { profileNamed } from "../../../platform/node/member/profile.ts";
+import { NO_UPDATES, runOnBoard, standIns } from "./budget.ts";
 
 /** With the output of a job, and with a plain pin. */
 export const PUMPS = ["examples/pump/main.js", "scripts/measure/esp32/callback-pump.js"];

@@ -1,6 +1,6 @@
 /** The natives of two boards in one XS machine, which hear each other only by ESP-NOW. They allocate nothing. */
-import { copy, fill } from "../../../core/bytes";
-import { native as loneNative, state } from "../../../firmware/emulated/chip/stand-ins";
+import { copy, fill } from "../../../core/bytes.ts";
+import { native as loneNative, state } from "../../../firmware/emulated/chip/stand-ins.ts";
 import { flashErase, flashProgram, flashRead, flashSize } from "../../../platform/qemu/board";
 
 const ROWS = 8;

@@ -1,9 +1,9 @@
 /** Runs two boards without and with the spare path, and counts what they allocate while only that path connects them. */
-import { PROFILE_A } from "../../../core/limits";
-import { Replica } from "../../../core/replica/replica";
-import { Board } from "../../../firmware/board/board";
-import { state } from "../../../firmware/emulated/chip/stand-ins";
-import { IDLE } from "../../../platform/moddable/backoff";
+import { PROFILE_A } from "../../../core/limits.ts";
+import { Replica } from "../../../core/replica/replica.ts";
+import { Board } from "../../../firmware/board/board.ts";
+import { state } from "../../../firmware/emulated/chip/stand-ins.ts";
+import { IDLE } from "../../../platform/moddable/backoff.ts";
 import {
 	CHUNK_BYTES_ALLOCATED,
 	counter,
@@ -13,9 +13,9 @@ import {
 	SLOTS_ALLOCATED,
 	stopWatchdog,
 } from "../../../platform/qemu/board";
-import { report } from "../firmware/footprint.firmware";
-import { CLUSTER, KEY, membersText, run, STEP_MS } from "./budget.firmware";
-import { Antenna } from "./spare-natives";
+import { report } from "../firmware/footprint.firmware.ts";
+import { CLUSTER, KEY, membersText, run, STEP_MS } from "./budget.firmware.ts";
+import { Antenna } from "./spare-natives.ts";
 
 type Chip = ReturnType<typeof state> & { antenna: Antenna; board: Board | null };
 

@@ -1,9 +1,9 @@
 /** Measures the XS memory of the spare path, on the emulated board. */
 import { join } from "node:path";
-import { buildBoard } from "../../../host/build/emulated/build";
-import { KEYED_MEMORY, SLOT_BYTES } from "../../../host/build/toolchain/memory";
-import { profileNamed } from "../../../platform/node/member/profile";
-import { runOnBoard, standIns } from "./budget";
+import { buildBoard } from "../../../host/build/emulated/build.ts";
+import { KEYED_MEMORY, SLOT_BYTES } from "../../../host/build/toolchain/memory.ts";
+import { profileNamed } from "../../../platform/node/member/profile.ts";
+import { runOnBoard, standIns } from "./budget.ts";
 
 /**
  * @param isInterpreted true for the image of a plain `mcconfig`

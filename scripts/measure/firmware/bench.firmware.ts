@@ -1,8 +1,8 @@
 /** The benchmark as a program for XS: on the emulated board, which counts instructions, or on this machine. */
 import { exit, print, stopWatchdog } from "../../../platform/qemu/board";
-import { measureRequests } from "../../../sim/bench/requests";
-import { measure, SHAPES } from "../../../sim/bench/run";
-import { boardMeter } from "./meter";
+import { measureRequests } from "../../../sim/bench/requests.ts";
+import { measure, SHAPES } from "../../../sim/bench/run.ts";
+import { boardMeter } from "./meter.ts";
 
 const WARM_UP = 256;
 const ENTRIES = 1024;

@@ -1,6 +1,6 @@
 /** Measures the cost of a boot, as a program for the emulated board, which counts instructions. */
 import { exit, microseconds, print, stopWatchdog } from "../../../platform/qemu/board";
-import { BOOTS, measureBoot, measureScrubbing } from "../../../sim/bench/boot";
+import { BOOTS, measureBoot, measureScrubbing } from "../../../sim/bench/boot.ts";
 
 export default function main(): void {
 	stopWatchdog();

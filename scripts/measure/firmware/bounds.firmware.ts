@@ -1,7 +1,7 @@
 /** Measures the worst boot and the longest turns, as a program for the emulated board. Its flash has two partitions. */
-import { PROFILE_F, PROFILE_F_PARTITION_BYTES, PROFILE_M } from "../../../core/limits";
-import type { Flash } from "../../../core/ports";
-import { NATIVE_CIPHER } from "../../../platform/native/cipher";
+import { PROFILE_F, PROFILE_F_PARTITION_BYTES, PROFILE_M } from "../../../core/limits.ts";
+import type { Flash } from "../../../core/ports.ts";
+import { NATIVE_CIPHER } from "../../../platform/native/cipher.ts";
 import {
 	exit,
 	flashErase,
@@ -12,7 +12,7 @@ import {
 	print,
 	stopWatchdog,
 } from "../../../platform/qemu/board";
-import { measureBounds } from "../../../sim/bench/bounds";
+import { measureBounds } from "../../../sim/bench/bounds.ts";
 
 /** A half of the board's flash, which notes how long the chip was busy. */
 class Partition implements Flash {

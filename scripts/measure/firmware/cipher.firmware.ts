@@ -1,9 +1,9 @@
 /** Measures the cryptography of the emulated board, which counts instructions, and what an entry costs with it. */
-import { NATIVE_CIPHER } from "../../../platform/native/cipher";
+import { NATIVE_CIPHER } from "../../../platform/native/cipher.ts";
 import { exit, microseconds, print, stopWatchdog } from "../../../platform/qemu/board";
-import { measureCipher } from "../../../sim/bench/cipher";
-import { measure, SHAPES } from "../../../sim/bench/run";
-import { boardMeter } from "./meter";
+import { measureCipher } from "../../../sim/bench/cipher.ts";
+import { measure, SHAPES } from "../../../sim/bench/run.ts";
+import { boardMeter } from "./meter.ts";
 
 const ROUNDS = 20;
 /** As in the benchmark without a key. */

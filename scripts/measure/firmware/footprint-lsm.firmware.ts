@@ -1,9 +1,9 @@
 /** As footprint.firmware.ts, for a node of profile F. A board does not recover that by force. */
-import { PROFILE_F } from "../../../core/limits";
-import { LsmReplica } from "../../../core/replica/lsm/replica";
+import { PROFILE_F } from "../../../core/limits.ts";
+import { LsmReplica } from "../../../core/replica/lsm/replica.ts";
 import { exit, flashSetTimes, stopWatchdog } from "../../../platform/qemu/board";
-import { BoardFlash } from "../../../platform/qemu/flash";
-import { runNode } from "./footprint.firmware";
+import { BoardFlash } from "../../../platform/qemu/flash.ts";
+import { runNode } from "./footprint.firmware.ts";
 
 export default function main(): void {
 	stopWatchdog();

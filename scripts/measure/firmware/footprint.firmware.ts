@@ -4,15 +4,15 @@
  * it by force. On a full flash it installs the existing snapshot again.
  */
 
-import { Command, PUT, REGISTER } from "../../../core/command";
-import { type Limits, PROFILE_M } from "../../../core/limits";
-import type { Flash } from "../../../core/ports";
-import type { Member } from "../../../core/replica/member";
-import { finishRecovery, prepareRecovery, readSurvivor } from "../../../core/replica/recover";
-import { Replica } from "../../../core/replica/replica";
-import { ConsoleTrace } from "../../../firmware/shared/events";
-import { NATIVE_CIPHER } from "../../../platform/native/cipher";
-import { NATIVE_FIRMWARE } from "../../../platform/native/firmware";
+import { Command, PUT, REGISTER } from "../../../core/command.ts";
+import { type Limits, PROFILE_M } from "../../../core/limits.ts";
+import type { Flash } from "../../../core/ports.ts";
+import type { Member } from "../../../core/replica/member.ts";
+import { finishRecovery, prepareRecovery, readSurvivor } from "../../../core/replica/recover.ts";
+import { Replica } from "../../../core/replica/replica.ts";
+import { ConsoleTrace } from "../../../firmware/shared/events.ts";
+import { NATIVE_CIPHER } from "../../../platform/native/cipher.ts";
+import { NATIVE_FIRMWARE } from "../../../platform/native/firmware.ts";
 import {
 	CHUNK_BYTES_USED,
 	counter,
@@ -23,8 +23,8 @@ import {
 	STACK_PEAK,
 	stopWatchdog,
 } from "../../../platform/qemu/board";
-import { BoardFlash } from "../../../platform/qemu/flash";
-import { BoardGauges } from "../../../platform/qemu/gauges";
+import { BoardFlash } from "../../../platform/qemu/flash.ts";
+import { BoardGauges } from "../../../platform/qemu/gauges.ts";
 
 /** Number of puts after the store is full: enough for snapshots, and for the ring in RAM to wrap around. */
 const REWRITES = 2 * PROFILE_M.snapshotEvery + 450;

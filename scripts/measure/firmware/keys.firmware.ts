@@ -1,6 +1,6 @@
 /** Measures how costs grow with the keys, on the emulated board, which counts instructions. */
 import { exit, microseconds, print, stopWatchdog } from "../../../platform/qemu/board";
-import { measureKeys } from "../../../sim/bench/keys";
+import { measureKeys } from "../../../sim/bench/keys.ts";
 
 const ROUNDS = 3;
 

@@ -6,7 +6,7 @@ import {
 	microseconds,
 	SLOTS_ALLOCATED,
 } from "../../../platform/qemu/board";
-import type { Meter } from "../../../sim/bench/run";
+import type { Meter } from "../../../sim/bench/run.ts";
 
 export function boardMeter(): Meter {
 	return {

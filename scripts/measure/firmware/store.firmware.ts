@@ -1,7 +1,7 @@
 /** Measures the LSM tree on the emulated board, which counts instructions and allocations. */
 import { exit, print, stopWatchdog } from "../../../platform/qemu/board";
-import { StoreBench } from "../../../sim/bench/store";
-import { boardMeter } from "./meter";
+import { StoreBench } from "../../../sim/bench/store.ts";
+import { boardMeter } from "./meter.ts";
 
 /** Enough for a merge into the last level. */
 const PUTS = 6000;

@@ -1,7 +1,7 @@
 /** Measures the longest turns of profile F, as a program for the emulated board. */
-import { PROFILE_F_PARTITION_BYTES } from "../../../core/limits";
+import { PROFILE_F_PARTITION_BYTES } from "../../../core/limits.ts";
 import { exit, microseconds, print, stopWatchdog } from "../../../platform/qemu/board";
-import { measureTurns } from "../../../sim/bench/turns";
+import { measureTurns } from "../../../sim/bench/turns.ts";
 
 /** Instructions that an ESP32 runs in a microsecond. */
 const INSTRUCTIONS_PER_MICROSECOND = 160;

@@ -1,6 +1,6 @@
 /** Measures how long commands wait while a full node takes snapshots, as a program for the emulated board. */
 import { exit, microseconds, print, stopWatchdog } from "../../../platform/qemu/board";
-import { measureWaits } from "../../../sim/bench/waits";
+import { measureWaits } from "../../../sim/bench/waits.ts";
 
 /** Instructions that an ESP32 runs in a microsecond. */
 const INSTRUCTIONS_PER_MICROSECOND = 160;

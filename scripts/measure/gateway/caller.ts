@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { type ClientHttp2Session, type ClientHttp2Stream, connect as connectHttp2 } from "node:http2";
 import { connect, type Socket } from "node:net";
 import { connect as connectTls } from "node:tls";
-import { describedIn } from "../../../host/gateway/interface";
+import { describedIn } from "../../../host/gateway/interface.ts";
 
 const HOST = "127.0.0.1";
 const SERVICES = describedIn("etcd.proto");

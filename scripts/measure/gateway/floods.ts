@@ -3,7 +3,7 @@ import { once } from "node:events";
 import type { ClientHttp2Session } from "node:http2";
 import type { Writable } from "node:stream";
 import { setImmediate as turn } from "node:timers/promises";
-import { Caller, call, frameOf, postOf, streamOf } from "./caller";
+import { Caller, call, frameOf, postOf, streamOf } from "./caller.ts";
 
 const key = Buffer.from("flood");
 const KEY = key.toString("base64");

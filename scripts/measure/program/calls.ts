@@ -1,10 +1,10 @@
 /** The rows for the calls of `Cluster`. */
-import { Cluster } from "../../../application/cluster";
-import { lastKnown } from "../../../application/recipes/last-known";
-import { Watcher } from "../../../application/watch/watcher";
-import { bytesOf } from "../../../core/client/recipes/names";
-import { JSON_TEXT, KEY, LONGEST_KEY, TEXTS } from "./inputs";
-import { type Meter, sleep } from "./meter";
+import { Cluster } from "../../../application/cluster.ts";
+import { lastKnown } from "../../../application/recipes/last-known.ts";
+import { Watcher } from "../../../application/watch/watcher.ts";
+import { bytesOf } from "../../../core/client/recipes/names.ts";
+import { JSON_TEXT, KEY, LONGEST_KEY, TEXTS } from "./inputs.ts";
+import { type Meter, sleep } from "./meter.ts";
 
 async function withValue(meter: Meter, cluster: Cluster, input: string, key: string, value: string | Uint8Array) {
 	const bytes = typeof value !== "string";

@@ -1,7 +1,7 @@
 /** What the measured board is connected to: inputs at rest, one browser, and a server that accepts each post. */
-import { ENDED, FREE, TAKEN } from "../../../application/page/server";
-import { copy } from "../../../core/bytes";
-import { state } from "../../../firmware/emulated/chip/stand-ins";
+import { ENDED, FREE, TAKEN } from "../../../application/page/server.ts";
+import { copy } from "../../../core/bytes.ts";
+import { state } from "../../../firmware/emulated/chip/stand-ins.ts";
 import { flashSize } from "../../../platform/qemu/board";
 
 export * from "../../../platform/moddable/natives";

@@ -1,5 +1,5 @@
 /** The examples that stay awake. Their own types need the SDK's globals. */
-export { Counter } from "../../../examples/counter";
+export { Counter } from "../../../examples/counter.ts";
 export const chargers: () => void;
 export const door: () => void;
 export const greenhouse: () => void;

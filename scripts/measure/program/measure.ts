@@ -4,17 +4,17 @@
  */
 import { join } from "node:path";
 import type { Plugin } from "esbuild";
-import { type BuildResult, buildBoard } from "../../../host/build/emulated/build";
-import { inFolder } from "../../../host/build/toolchain/bytecode";
-import { KEYED_MEMORY } from "../../../host/build/toolchain/memory";
-import { RISCV } from "../../../host/build/toolchain/processors";
-import { writeFlash } from "../../../host/emulator/flash-file";
-import { ROOT } from "../../../host/paths";
-import { type Profile, runProfiled } from "../chip/measure";
-import { NO_UPDATES, runOnBoard, standIns } from "../esp32/budget";
-import { imageOf, namesOf, PUMPS, poolsOf } from "../esp32/pump";
-import type { Row } from "./meter";
-import type { Suite } from "./program.firmware";
+import { type BuildResult, buildBoard } from "../../../host/build/emulated/build.ts";
+import { inFolder } from "../../../host/build/toolchain/bytecode.ts";
+import { KEYED_MEMORY } from "../../../host/build/toolchain/memory.ts";
+import { RISCV } from "../../../host/build/toolchain/processors.ts";
+import { writeFlash } from "../../../host/emulator/flash-file.ts";
+import { ROOT } from "../../../host/paths.ts";
+import { type Profile, runProfiled } from "../chip/measure.ts";
+import { NO_UPDATES, runOnBoard, standIns } from "../esp32/budget.ts";
+import { imageOf, namesOf, PUMPS, poolsOf } from "../esp32/pump.ts";
+import type { Row } from "./meter.ts";
+import type { Suite } from "./program.firmware.ts";
 
 export const SUITES: readonly Suite[] = [
 	...(["calls", "store", "keys", "machine", "recipes", "queue", "outputs", "page", "alerts", "events"] as const),

@@ -1,8 +1,8 @@
 /** Stands in for the SDK's event loop, and counts what the board does in it. Time passes only while no timer is due. */
-import { state } from "../../../firmware/emulated/chip/stand-ins";
+import { state } from "../../../firmware/emulated/chip/stand-ins.ts";
 import { measureCollection } from "../../../platform/qemu/bare/collection";
 import { counter, stopWatchdog as mark, microseconds, NATIVE_STACK_PEAK, print } from "../../../platform/qemu/board";
-import Timer from "./timer";
+import Timer from "./timer.ts";
 
 /** Before this uptime, a chip's clock gives an integer of XS, and from then on a double. */
 export const DOUBLE_MS = 2 ** 31;

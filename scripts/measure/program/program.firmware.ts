@@ -1,18 +1,18 @@
 /** Boots the ESP32's whole firmware, and runs the suite that the flash names. */
-import type { Cluster } from "../../../application/cluster";
-import { textOf } from "../../../application/runtime/data";
-import { PROFILE_A } from "../../../core/limits";
-import { Replica } from "../../../core/replica/replica";
-import { MemberCluster } from "../../../firmware/application/cluster";
-import { state } from "../../../firmware/emulated/chip/stand-ins";
+import type { Cluster } from "../../../application/cluster.ts";
+import { textOf } from "../../../application/runtime/data.ts";
+import { PROFILE_A } from "../../../core/limits.ts";
+import { Replica } from "../../../core/replica/replica.ts";
+import { MemberCluster } from "../../../firmware/application/cluster.ts";
+import { state } from "../../../firmware/emulated/chip/stand-ins.ts";
 import { exit, flashRead, print, setTurn, stopWatchdog } from "../../../platform/qemu/board";
-import { CLUSTER } from "../esp32/budget.firmware";
-import { calls, fullStore, longKeys, machine } from "./calls";
-import Pin, { partitionOpen, world } from "./devices";
+import { CLUSTER } from "../esp32/budget.firmware.ts";
+import { calls, fullStore, longKeys, machine } from "./calls.ts";
+import Pin, { partitionOpen, world } from "./devices.ts";
 import { Counter, chargers, door, greenhouse, pump, sump, well } from "./examples.js";
-import { DOUBLE_MS, Meter, sleep } from "./meter";
-import { fullQueue, outputs, recipes } from "./recipes";
-import { alerts, events, page } from "./site";
+import { DOUBLE_MS, Meter, sleep } from "./meter.ts";
+import { fullQueue, outputs, recipes } from "./recipes.ts";
+import { alerts, events, page } from "./site.ts";
 
 /** These are functions, because a class that the top level can reach is not translated. */
 const scenarios = () => ({

@@ -1,5 +1,5 @@
 /** The rows for "balsa/recipes". */
-import type { Cluster } from "../../../application/cluster";
+import type { Cluster } from "../../../application/cluster.ts";
 import {
 	add,
 	ageOf,
@@ -16,10 +16,10 @@ import {
 	share,
 	timeOfDay,
 	update,
-} from "../../../application/recipes/all";
-import { PRESS } from "../../../application/recipes/press";
-import { KEY, TEXTS } from "./inputs";
-import { type Meter, sleep } from "./meter";
+} from "../../../application/recipes/all.ts";
+import { PRESS } from "../../../application/recipes/press.ts";
+import { KEY, TEXTS } from "./inputs.ts";
+import { type Meter, sleep } from "./meter.ts";
 
 const OFTEN = { calls: 10 };
 const ONCE = { rounds: 1 };

@@ -1,22 +1,30 @@
 /** The rows for the page and the alerts. Each includes the board's idle work for as long as it lasts. */
-import { sealUrl, URLS } from "../../../application/alerts/records";
-import { beginAlerts } from "../../../application/alerts/sender";
-import { Cluster } from "../../../application/cluster";
-import { CHANGE, EVENTS, SHARD_BYTES, SHARDS, STANDING, stampOf, textOfLine } from "../../../application/events/lines";
-import { keepEvents } from "../../../application/events/recorder";
-import { clusterKeysOf } from "../../../application/member/roster";
-import { LINKS_KEY, tokensOf } from "../../../application/page/protocol";
-import { problems } from "../../../application/problems/recipes";
-import { bytesOf } from "../../../core/client/recipes/names";
-import { SECRET_BYTES } from "../../../core/journal/secret";
-import { CURRENT, type Keys } from "../../../core/secure/keys";
-import { servePage } from "../../../firmware/application/page";
-import { state } from "../../../firmware/emulated/chip/stand-ins";
-import { NATIVE_CIPHER } from "../../../platform/native/cipher";
-import { raise } from "../esp32/problems.firmware";
-import { browse, postBegin, postOutcome, world } from "./devices";
-import { TEXTS } from "./inputs";
-import { type Meter, sleep } from "./meter";
+import { sealUrl, URLS } from "../../../application/alerts/records.ts";
+import { beginAlerts } from "../../../application/alerts/sender.ts";
+import { Cluster } from "../../../application/cluster.ts";
+import {
+	CHANGE,
+	EVENTS,
+	SHARD_BYTES,
+	SHARDS,
+	STANDING,
+	stampOf,
+	textOfLine,
+} from "../../../application/events/lines.ts";
+import { keepEvents } from "../../../application/events/recorder.ts";
+import { clusterKeysOf } from "../../../application/member/roster.ts";
+import { LINKS_KEY, tokensOf } from "../../../application/page/protocol.ts";
+import { problems } from "../../../application/problems/recipes.ts";
+import { bytesOf } from "../../../core/client/recipes/names.ts";
+import { SECRET_BYTES } from "../../../core/journal/secret.ts";
+import { CURRENT, type Keys } from "../../../core/secure/keys.ts";
+import { servePage } from "../../../firmware/application/page.ts";
+import { state } from "../../../firmware/emulated/chip/stand-ins.ts";
+import { NATIVE_CIPHER } from "../../../platform/native/cipher.ts";
+import { raise } from "../esp32/problems.firmware.ts";
+import { browse, postBegin, postOutcome, world } from "./devices.ts";
+import { TEXTS } from "./inputs.ts";
+import { type Meter, sleep } from "./meter.ts";
 
 /** @returns the token for writing */
 async function linkOf(cluster: Cluster): Promise<string | undefined> {

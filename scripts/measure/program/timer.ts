@@ -1,5 +1,5 @@
 /** The SDK's module `timer`, which is C on a chip. The one of platform/simulated would cost more than an idle turn. */
-import { SDK, state } from "../../../firmware/emulated/chip/stand-ins";
+import { SDK, state } from "../../../firmware/emulated/chip/stand-ins.ts";
 
 export default {
 	...SDK.timer,

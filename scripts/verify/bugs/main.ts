@@ -1,10 +1,10 @@
 /** `npm run check -- bugs`: prints how often a quick `tryFaults` finds each mistake of table.ts. */
 
-import { npmCommand } from "../../../host/terminal/npm-command";
-import { integer } from "../../../host/terminal/parse";
-import { RuleBroken, tryQuietly } from "../../../host/testing/faults/try-faults";
-import { printPlants } from "./plants/table";
-import { optionsOf, SITE_NAMES, TESTS } from "./table";
+import { npmCommand } from "../../../host/terminal/npm-command.ts";
+import { integer } from "../../../host/terminal/parse.ts";
+import { RuleBroken, tryQuietly } from "../../../host/testing/faults/try-faults.ts";
+import { printPlants } from "./plants/table.ts";
+import { optionsOf, SITE_NAMES, TESTS } from "./table.ts";
 
 /** As many as `tryFaults` runs by default. */
 const SEEDS = 20;

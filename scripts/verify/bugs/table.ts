@@ -1,5 +1,5 @@
 /** For each program of this folder: the test that its author would write. */
-import type { Board, Boards, FaultOptions } from "../../../host/exports/testing";
+import type { Board, Boards, FaultOptions } from "../../../host/exports/testing.ts";
 
 type Test = Omit<FaultOptions, "program">;
 

@@ -1,9 +1,9 @@
 /** The firmware of profile F, which also says when a long merge begins and ends. */
-import { PROFILE_F } from "../../../core/limits";
-import { LsmReplica } from "../../../core/replica/lsm/replica";
-import { treeEngineOf } from "../../../core/store/lsm/engine";
-import { Board } from "../../../firmware/board/board";
-import { bootMember } from "../../../firmware/emulated/boot";
+import { PROFILE_F } from "../../../core/limits.ts";
+import { LsmReplica } from "../../../core/replica/lsm/replica.ts";
+import { treeEngineOf } from "../../../core/store/lsm/engine.ts";
+import { Board } from "../../../firmware/board/board.ts";
+import { bootMember } from "../../../firmware/emulated/boot.ts";
 
 class WatchedBoard extends Board {
 	private wasMerging = false;

@@ -1,6 +1,6 @@
 /** The editions of the firmware of profile M. */
-import usualMain from "../../../firmware/qemu";
-import { startEdition } from "./edition";
+import usualMain from "../../../firmware/qemu.ts";
+import { startEdition } from "./edition.ts";
 
 export default function main(): void {
 	startEdition(usualMain);

@@ -5,20 +5,20 @@
 import { existsSync, mkdirSync, realpathSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { Option } from "commander";
-import { consolePinNote } from "../../../firmware/application/console-pins";
-import { checkTarget, TARGET_HELP } from "../../../host/build/moddable/target-command";
-import { adopt, FREE } from "../../../host/cli/boards/adopt/adopt";
-import { BoardLine } from "../../../host/cli/boards/adopt/board-line";
-import { checkIds, rehearsalAt } from "../../../host/cli/boards/adopt/emulated";
-import { BUILD, ROOT, VERSION } from "../../../host/paths";
-import { run } from "../../../host/system/process";
-import { CommandFailure, EXIT_REFUSED, refused, usage } from "../../../host/terminal/exit";
-import { npmCommand } from "../../../host/terminal/npm-command";
-import { integer } from "../../../host/terminal/parse";
-import { BalsaClient } from "../../../platform/node/client/client";
-import { type Bench, emulatedBench, realBench } from "./bench";
-import { PATIENCE_MS, put, type Site, STEPS, settle } from "./steps";
-import { Terminal } from "./terminal";
+import { consolePinNote } from "../../../firmware/application/console-pins.ts";
+import { checkTarget, TARGET_HELP } from "../../../host/build/moddable/target-command.ts";
+import { adopt, FREE } from "../../../host/cli/boards/adopt/adopt.ts";
+import { BoardLine } from "../../../host/cli/boards/adopt/board-line.ts";
+import { checkIds, rehearsalAt } from "../../../host/cli/boards/adopt/emulated.ts";
+import { BUILD, ROOT, VERSION } from "../../../host/paths.ts";
+import { run } from "../../../host/system/process.ts";
+import { CommandFailure, EXIT_REFUSED, refused, usage } from "../../../host/terminal/exit.ts";
+import { npmCommand } from "../../../host/terminal/npm-command.ts";
+import { integer } from "../../../host/terminal/parse.ts";
+import { BalsaClient } from "../../../platform/node/client/client.ts";
+import { type Bench, emulatedBench, realBench } from "./bench.ts";
+import { PATIENCE_MS, put, type Site, STEPS, settle } from "./steps.ts";
+import { Terminal } from "./terminal.ts";
 
 interface Options {
 	pin: number;

@@ -1,13 +1,13 @@
 /** The steps of the check. Each begins and ends with three boards in the Wi-Fi, of which one drives its pin. */
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
-import { DONE, reasonName } from "../../../core/reasons";
-import { discover } from "../../../host/connect/mdns";
-import type { Target } from "../../../host/connect/target";
-import { expect, pause, waitFor } from "../../../host/emulator/expect";
-import type { BalsaClient } from "../../../platform/node/client/client";
-import type { Bench } from "./bench";
-import type { State, Terminal } from "./terminal";
+import { DONE, reasonName } from "../../../core/reasons.ts";
+import { discover } from "../../../host/connect/mdns.ts";
+import type { Target } from "../../../host/connect/target.ts";
+import { expect, pause, waitFor } from "../../../host/emulator/expect.ts";
+import type { BalsaClient } from "../../../platform/node/client/client.ts";
+import type { Bench } from "./bench.ts";
+import type { State, Terminal } from "./terminal.ts";
 
 export interface Site {
 	readonly bench: Bench;

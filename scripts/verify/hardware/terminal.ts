@@ -1,7 +1,7 @@
 /** The console of one board that runs program/main.js. */
 import { appendFileSync } from "node:fs";
-import { SerialPort } from "../../../host/cli/boards/adopt/serial-port";
-import { expect, waitFor } from "../../../host/emulator/expect";
+import { SerialPort } from "../../../host/cli/boards/adopt/serial-port.ts";
+import { expect, waitFor } from "../../../host/emulator/expect.ts";
 
 /** What the program says about its board. A field is missing while the board does not know it. */
 export interface State {

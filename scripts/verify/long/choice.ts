@@ -1,6 +1,6 @@
 /** Chooses the long checks that a command line asks for. */
-import { readResults, versionOf } from "./record";
-import { LARGE_ROWS, type LongCheck, ROWS, UNLISTED } from "./table";
+import { readResults, versionOf } from "./record.ts";
+import { LARGE_ROWS, type LongCheck, ROWS, UNLISTED } from "./table.ts";
 
 const CHECKS = [...Object.values(ROWS).flat(), ...UNLISTED];
 export const NAMES = [...new Set([...Object.keys(ROWS), ...CHECKS.map(({ name }) => name)])];

@@ -1,17 +1,17 @@
 /** `npm run check -- long`: runs long checks, and records their results. */
 import { availableParallelism } from "node:os";
 import { Argument } from "commander";
-import { EXIT_NO_SDK } from "../../../host/build/moddable/build";
-import { findSdk } from "../../../host/build/moddable/installed";
-import { ROOT } from "../../../host/paths";
-import { endingCode, onEnding } from "../../../host/system/ending";
-import { npmCommand } from "../../../host/terminal/npm-command";
-import { firstSeedOf, SIMULATED_BOARDS } from "../source-hash";
-import { choose, dueOf, NAMES, openOf } from "./choice";
-import { inWords } from "./covered";
-import { DATA, readResults, versionOf } from "./record";
-import { minutesOf, runChecks } from "./run";
-import { LARGE_ROWS, type LongCheck } from "./table";
+import { EXIT_NO_SDK } from "../../../host/build/moddable/build.ts";
+import { findSdk } from "../../../host/build/moddable/installed.ts";
+import { ROOT } from "../../../host/paths.ts";
+import { endingCode, onEnding } from "../../../host/system/ending.ts";
+import { npmCommand } from "../../../host/terminal/npm-command.ts";
+import { firstSeedOf, SIMULATED_BOARDS } from "../source-hash.ts";
+import { choose, dueOf, NAMES, openOf } from "./choice.ts";
+import { inWords } from "./covered.ts";
+import { DATA, readResults, versionOf } from "./record.ts";
+import { minutesOf, runChecks } from "./run.ts";
+import { LARGE_ROWS, type LongCheck } from "./table.ts";
 
 const program = npmCommand(
 	"check -- long",

@@ -2,7 +2,7 @@
 import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Covered } from "./covered";
+import type { Covered } from "./covered.ts";
 
 export const DATA = "docs/evidence.json";
 

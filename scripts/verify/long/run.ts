@@ -4,9 +4,9 @@ import { once } from "node:events";
 import { closeSync, mkdirSync, openSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { inWords, readCovered } from "./covered";
-import { commitOf, readResults, record, versionOf } from "./record";
-import type { LongCheck } from "./table";
+import { inWords, readCovered } from "./covered.ts";
+import { commitOf, readResults, record, versionOf } from "./record.ts";
+import type { LongCheck } from "./table.ts";
 
 /** The time that a stopped check gets to end its boards and to remove their files. */
 const GRACE_MS = 5000;

@@ -1,5 +1,5 @@
 /** The long checks. docs/internals/long-checks.md says what each row guards, and when to run it. */
-import { type Readers, readersOf } from "./covered";
+import { type Readers, readersOf } from "./covered.ts";
 
 /** One command, which has a result of its own. */
 export interface LongCheck {

@@ -4,9 +4,9 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join, relative, sep } from "node:path";
 import { pathToFileURL } from "node:url";
 import { build, type Plugin } from "esbuild";
-import { run, type ToolOptions, type ToolResult } from "../../../host/system/process";
-import { mutate } from "./edit";
-import { type Mutant, ROOT } from "./mutant";
+import { run, type ToolOptions, type ToolResult } from "../../../host/system/process.ts";
+import { mutate } from "./edit.ts";
+import { type Mutant, ROOT } from "./mutant.ts";
 
 /** Ends a program that allocates without limit long before the machine runs out of memory. */
 const HEAP_MEGABYTES = 1024;

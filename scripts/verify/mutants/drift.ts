@@ -1,7 +1,7 @@
 /** Explains why an edit does not fit the source, and what to do about it. */
 import type { Node } from "@babel/types";
-import { type Fragment, isProperty, type Match, search, walk } from "./fragment";
-import type { Place, Sources } from "./sources";
+import { type Fragment, isProperty, type Match, search, walk } from "./fragment.ts";
+import type { Place, Sources } from "./sources.ts";
 
 /** @param places declarations with that name, none or several */
 export function explainName(name: string, places: readonly Place[], find: Fragment, sources: Sources): string {

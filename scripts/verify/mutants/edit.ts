@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { getBindingIdentifiers, type Node } from "@babel/types";
-import { explainFind, explainName, explainNames } from "./drift";
+import { explainFind, explainName, explainNames } from "./drift.ts";
 import {
 	type Fragment,
 	isProperty,
@@ -13,9 +13,9 @@ import {
 	parseStatements,
 	search,
 	walk,
-} from "./fragment";
-import { type Edit, type Mutant, MutantDrift, ROOT, type TextEdit } from "./mutant";
-import { type Place, readSources, type Sources } from "./sources";
+} from "./fragment.ts";
+import { type Edit, type Mutant, MutantDrift, ROOT, type TextEdit } from "./mutant.ts";
+import { type Place, readSources, type Sources } from "./sources.ts";
 
 const CORE = readSources("core", "application");
 

@@ -2,9 +2,9 @@
  * A program that prints a line of JSON from time to time: the number of states and steps, and the violation if there is
  * one.
  */
-import { SCOPES } from "../../../sim/explore/bounds";
-import { explore } from "../../../sim/explore/explore";
-import { HUNT_BOUNDS, Hunt } from "../../../sim/explore/hunt";
+import { SCOPES } from "../../../sim/explore/bounds.ts";
+import { explore } from "../../../sim/explore/explore.ts";
+import { HUNT_BOUNDS, Hunt } from "../../../sim/explore/hunt.ts";
 
 /** Makes random walks after the scopes that are searched completely. */
 const WALKS = 2000;

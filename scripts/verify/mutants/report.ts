@@ -1,6 +1,6 @@
 /** Prints the results of the mutants as a table. */
-import { isSafety, type Mutant } from "./mutant";
-import type { Outcome } from "./runner";
+import { isSafety, type Mutant } from "./mutant.ts";
+import type { Outcome } from "./runner.ts";
 
 export interface Row {
 	readonly mutant: Mutant;

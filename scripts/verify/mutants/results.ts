@@ -1,8 +1,8 @@
 /** Stores each stage's verdict on each mutant in a file, so that the next run continues where the last one ended. */
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import type { Killer } from "./killers";
-import { ROOT } from "./mutant";
+import type { Killer } from "./killers.ts";
+import { ROOT } from "./mutant.ts";
 
 /** The stages that may notice a mutant, the fastest first. */
 export const STAGES = ["scenarios", "tests", "exploration", "simulator"] as const;

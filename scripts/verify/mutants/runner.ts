@@ -1,11 +1,11 @@
 /** Runs the stages for a mutant until one of them notices it. */
 import { rmSync } from "node:fs";
-import type { Bundle } from "./bundle";
-import type { Killer } from "./killers";
-import type { Mutant } from "./mutant";
-import type { Found, Results, Stage, Verdict } from "./results";
-import { bundleTests, narrowed, runTests, runTestsInCopy, scenarios, type TestProgram, unitTests } from "./tests";
-import { bundleExploration, bundleSimulator, look } from "./worlds";
+import type { Bundle } from "./bundle.ts";
+import type { Killer } from "./killers.ts";
+import type { Mutant } from "./mutant.ts";
+import type { Found, Results, Stage, Verdict } from "./results.ts";
+import { bundleTests, narrowed, runTests, runTestsInCopy, scenarios, type TestProgram, unitTests } from "./tests.ts";
+import { bundleExploration, bundleSimulator, look } from "./worlds.ts";
 
 /** Number of seeds after which the simulator's verdict is saved, so that an interrupted run continues from there. */
 const SEEDS_A_STEP = 200;

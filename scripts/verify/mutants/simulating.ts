@@ -1,6 +1,6 @@
 /** A program that runs the seeds from its first argument to its second, and prints a line of JSON for each. */
-import { drawOptions } from "../../../sim/options/options";
-import { simulate } from "../../../sim/run/run";
+import { drawOptions } from "../../../sim/options/options.ts";
+import { simulate } from "../../../sim/run/run.ts";
 
 /** @returns a one-line description of the violation, or null */
 function violation(seed: number): string | null {

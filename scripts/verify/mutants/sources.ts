@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse } from "@babel/parser";
 import { getBindingIdentifiers, type Node, type Program, type Statement } from "@babel/types";
-import { ROOT } from "./mutant";
+import { ROOT } from "./mutant.ts";
 
 /** A declaration and its position. */
 export interface Place {

@@ -2,11 +2,11 @@
 import { createHash } from "node:crypto";
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { run, type ToolResult } from "../../../host/system/process";
-import { type Bundle, bundle, runBundle } from "./bundle";
-import { mutate } from "./edit";
-import { type Mutant, MutantDrift, ROOT, rowOf } from "./mutant";
-import type { Found } from "./results";
+import { run, type ToolResult } from "../../../host/system/process.ts";
+import { type Bundle, bundle, runBundle } from "./bundle.ts";
+import { mutate } from "./edit.ts";
+import { type Mutant, MutantDrift, ROOT, rowOf } from "./mutant.ts";
+import type { Found } from "./results.ts";
 
 /** Folders of `test/core`, in the order in which they run; the folder of the mutant's file comes first. */
 const FOLDERS = ["raft", "journal", "lsm", "store", "secure", "replica", "client", "client/recipes"] as const;

@@ -1,5 +1,5 @@
 /** Mistakes that the translator to compact code, and the C that runs that code, could have. */
-import type { Mutant } from "./mutant";
+import type { Mutant } from "./mutant.ts";
 
 const inFolder =
 	(folder: string) =>

@@ -1,7 +1,7 @@
 /** Runs the exhaustive exploration and the simulator as programs that look for one mutant. */
-import { type Bundle, bundle, runBundle } from "./bundle";
-import type { Mutant } from "./mutant";
-import type { Found } from "./results";
+import { type Bundle, bundle, runBundle } from "./bundle.ts";
+import type { Mutant } from "./mutant.ts";
+import type { Found } from "./results.ts";
 
 /** Longest silence of a program: a seed takes well below a second, and an exploration reports its progress. */
 const SILENCE_SECONDS = 60;

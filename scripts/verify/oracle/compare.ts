@@ -1,12 +1,12 @@
 /** Gives several stores the same commands, and compares each with the model. */
 import { isDeepStrictEqual } from "node:util";
-import { PROFILE_M } from "../../../core/limits";
-import { BalsaSubject } from "../../../sim/store/balsa-subject";
-import type { Answer, Command, Subject } from "../../../sim/store/commands";
-import { isForBalsaOnly } from "../../../sim/store/differences";
-import { type Dialect, StoreModel } from "../../../sim/store/model";
-import { RandomCommands } from "../../../sim/store/random-commands";
-import { Stopwatch } from "../../harness/stopwatch";
+import { PROFILE_M } from "../../../core/limits.ts";
+import { BalsaSubject } from "../../../sim/store/balsa-subject.ts";
+import type { Answer, Command, Subject } from "../../../sim/store/commands.ts";
+import { isForBalsaOnly } from "../../../sim/store/differences.ts";
+import { type Dialect, StoreModel } from "../../../sim/store/model.ts";
+import { RandomCommands } from "../../../sim/store/random-commands.ts";
+import { Stopwatch } from "../../harness/stopwatch.ts";
 
 /** A failure shows so many commands: the one that failed and those before it. */
 const SHOWN = 5;

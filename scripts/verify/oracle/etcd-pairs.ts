@@ -1,5 +1,5 @@
 /** Translates keys and values between etcd and the oracle. */
-import type { Bounds, Pair } from "../../../sim/store/commands";
+import type { Bounds, Pair } from "../../../sim/store/commands.ts";
 
 export interface KeyValue {
 	readonly key: Buffer;

@@ -8,10 +8,10 @@ import type {
 	RangeAnswer,
 	Subject,
 	Transaction,
-} from "../../../sim/store/commands";
-import { type EtcdClient, EtcdRefusal } from "../../harness/etcd-client";
-import { bytesOf, fromBounds, type KeyValue, toPair } from "./etcd-pairs";
-import { EtcdWatches } from "./etcd-watches";
+} from "../../../sim/store/commands.ts";
+import { type EtcdClient, EtcdRefusal } from "../../harness/etcd-client.ts";
+import { bytesOf, fromBounds, type KeyValue, toPair } from "./etcd-pairs.ts";
+import { EtcdWatches } from "./etcd-watches.ts";
 
 interface Response {
 	readonly header: { readonly revision: number };

@@ -1,8 +1,8 @@
 /** Watches of etcd, from their beginning until they have all events that the oracle asked for. */
 import type { ClientDuplexStream } from "@grpc/grpc-js";
-import type { Event, Seen, Watch } from "../../../sim/store/commands";
-import type { EtcdClient } from "../../harness/etcd-client";
-import { fromBounds, type KeyValue, toPair } from "./etcd-pairs";
+import type { Event, Seen, Watch } from "../../../sim/store/commands.ts";
+import type { EtcdClient } from "../../harness/etcd-client.ts";
+import { fromBounds, type KeyValue, toPair } from "./etcd-pairs.ts";
 
 const DEADLINE_MS = 20_000;
 

@@ -2,7 +2,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { gzipSync } from "node:zlib";
-import type { Answer, Command } from "../../../sim/store/commands";
+import type { Answer, Command } from "../../../sim/store/commands.ts";
 
 const FILE = join(import.meta.dirname, "../../../test/sim/store/etcd.jsonl.gz");
 

@@ -14,9 +14,9 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { ROOT } from "../../../host/paths";
-import { spawnTied } from "../../../host/system/tied";
-import { freePorts } from "../../harness/ports";
+import { ROOT } from "../../../host/paths.ts";
+import { spawnTied } from "../../../host/system/tied.ts";
+import { freePorts } from "../../harness/ports.ts";
 
 const UNPACKED = join(ROOT, "build/patroni/usr");
 const HOST = "127.0.0.1";

@@ -1,9 +1,9 @@
 /** Outages of the router under examples/pump, on the realistic radio. Each throws if two pumps run at once. */
-import { Boards, type BoardsOptions, type Programs, programsOf } from "../../../host/testing/boards";
-import { TICK_MS } from "../../../host/testing/esp32/air";
-import { ROUTER_OUTAGE } from "../../../host/testing/faults/kinds";
-import { run } from "../../../host/testing/faults/run";
-import { Random } from "../../../sim/random";
+import { Boards, type BoardsOptions, type Programs, programsOf } from "../../../host/testing/boards.ts";
+import { TICK_MS } from "../../../host/testing/esp32/air.ts";
+import { ROUTER_OUTAGE } from "../../../host/testing/faults/kinds.ts";
+import { run } from "../../../host/testing/faults/run.ts";
+import { Random } from "../../../sim/random.ts";
 
 const PIN = 4;
 const MEETING_CHANNEL = 6;

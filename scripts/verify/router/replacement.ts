@@ -1,14 +1,14 @@
 /** A new router or a new password under examples/pump, on the realistic radio. */
 import assert from "node:assert/strict";
-import { DONE } from "../../../core/reasons";
-import { parseKey } from "../../../firmware/board/key";
-import { checkedLine } from "../../../firmware/board/serial/checked-line";
-import { sealOrder } from "../../../host/admin/wifi-orders";
-import { hexOf } from "../../../host/terminal/parse";
-import type { Board } from "../../../host/testing/board";
-import type { Boards } from "../../../host/testing/boards";
-import { Random } from "../../../sim/random";
-import { haveJoined, otherChannel, type Setup, Site } from "./outages";
+import { DONE } from "../../../core/reasons.ts";
+import { parseKey } from "../../../firmware/board/key.ts";
+import { checkedLine } from "../../../firmware/board/serial/checked-line.ts";
+import { sealOrder } from "../../../host/admin/wifi-orders.ts";
+import { hexOf } from "../../../host/terminal/parse.ts";
+import type { Board } from "../../../host/testing/board.ts";
+import type { Boards } from "../../../host/testing/boards.ts";
+import { Random } from "../../../sim/random.ts";
+import { haveJoined, otherChannel, type Setup, Site } from "./outages.ts";
 
 export const NEW = Object.freeze({ ssid: "the new café", password: "100% another one" });
 const JOIN_MS = 120_000;

@@ -1,9 +1,9 @@
 /** `npm run check -- router`: prints the figures of docs/internals/spare-path.md, and fails if the pump stops too often. */
 import { Option } from "commander";
-import { npmCommand } from "../../../host/terminal/npm-command";
-import { HOUR_MS, seconds } from "../../../host/testing/faults/duration";
-import { blockage, otherChannel, outage, powerCut, randomFault, type Setup } from "./outages";
-import { bothRouters, oneCable, prepared, wrongPassword } from "./replacement";
+import { npmCommand } from "../../../host/terminal/npm-command.ts";
+import { HOUR_MS, seconds } from "../../../host/testing/faults/duration.ts";
+import { blockage, otherChannel, outage, powerCut, randomFault, type Setup } from "./outages.ts";
+import { bothRouters, oneCable, prepared, wrongPassword } from "./replacement.ts";
 
 type Times = Readonly<Record<string, number>>;
 

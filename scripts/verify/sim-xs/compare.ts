@@ -1,8 +1,16 @@
 /** Compares whole runs inside XS with the same runs on Node.js. */
-import type { EngineMemory } from "../../../host/build/toolchain/memory";
-import type { XsTarget } from "../../harness/xs-target";
-import { BOARD_CALLS_MAX, type Engine, EngineEnded, type MemoryName, memoryOf, nodeEngine, xsEngine } from "./engines";
-import type { End, Meter } from "./program";
+import type { EngineMemory } from "../../../host/build/toolchain/memory.ts";
+import type { XsTarget } from "../../harness/xs-target.ts";
+import {
+	BOARD_CALLS_MAX,
+	type Engine,
+	EngineEnded,
+	type MemoryName,
+	memoryOf,
+	nodeEngine,
+	xsEngine,
+} from "./engines.ts";
+import type { End, Meter } from "./program.ts";
 
 export interface Comparison {
 	readonly seed: number;

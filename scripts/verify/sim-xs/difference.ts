@@ -1,5 +1,5 @@
 /** Finds the first difference between two engines that ran the same seed. */
-import type { Engine } from "./engines";
+import type { Engine } from "./engines.ts";
 
 /** Number of events between two comparisons during the search. */
 const EVERY_EVENTS = 1_000;

@@ -4,12 +4,12 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { createInterface } from "node:readline";
 import { PassThrough } from "node:stream";
-import type { BuildOptions } from "../../../host/build/emulated/build";
-import { type EngineMemory, WIDE_MEMORY } from "../../../host/build/toolchain/memory";
-import { BUILD, ROOT } from "../../../host/paths";
-import { run } from "../../../host/system/process";
-import { buildFor, commandFor, isProgramLine, type XsTarget } from "../../harness/xs-target";
-import { METER, type Meter, perform, type Request } from "./program";
+import type { BuildOptions } from "../../../host/build/emulated/build.ts";
+import { type EngineMemory, WIDE_MEMORY } from "../../../host/build/toolchain/memory.ts";
+import { BUILD, ROOT } from "../../../host/paths.ts";
+import { run } from "../../../host/system/process.ts";
+import { buildFor, commandFor, isProgramLine, type XsTarget } from "../../harness/xs-target.ts";
+import { METER, type Meter, perform, type Request } from "./program.ts";
 
 /** Called for each run as it ends, with its line, and its cost if that is known. */
 export type Told = (line: string, meter: Meter | null) => void;

@@ -9,7 +9,7 @@ import {
 	SLOTS_PEAK,
 	stopWatchdog,
 } from "../../../platform/qemu/board";
-import { METER, type Meter, perform, type Request } from "./program";
+import { METER, type Meter, perform, type Request } from "./program.ts";
 
 /** Prints the lines of the answer, with the cost after each line that ends a run, and then ends the program. */
 export function answer(request: Request): never {

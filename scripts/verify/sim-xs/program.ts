@@ -2,8 +2,8 @@
  * Requests to the simulator on any engine, and the lines of the answer. Two engines did the same if their lines are
  * equal.
  */
-import { drawOptions } from "../../../sim/options/options";
-import { simulate, Violation } from "../../../sim/run/run";
+import { drawOptions } from "../../../sim/options/options.ts";
+import { simulate, Violation } from "../../../sim/run/run.ts";
 
 /** Asks how the runs of these seeds end: one line of JSON each. */
 interface RunsRequest {

@@ -6,12 +6,12 @@ import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { build, type Plugin } from "esbuild";
-import { buildForHost } from "../../../host/build/moddable/host";
-import { BUILD, ROOT } from "../../../host/paths";
-import { run } from "../../../host/system/process";
-import { SUM, type XsResult } from "../../harness/run-on-xs";
-import { type Engine, EngineEnded, type Told } from "./engines";
-import type { Request } from "./program";
+import { buildForHost } from "../../../host/build/moddable/host.ts";
+import { BUILD, ROOT } from "../../../host/paths.ts";
+import { run } from "../../../host/system/process.ts";
+import { SUM, type XsResult } from "../../harness/run-on-xs.ts";
+import { type Engine, EngineEnded, type Told } from "./engines.ts";
+import type { Request } from "./program.ts";
 
 /** Tests of the board's drivers and of its cryptography, which are C. */
 const NATIVE_TESTS = /^(cipher|drivers|flash|keys)\./;

@@ -3,8 +3,8 @@ import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join, relative, sep } from "node:path";
 import { build, type Plugin } from "esbuild";
-import { ROOT } from "../../../host/paths";
-import { countMarks, type Mark, readMarks } from "./marks";
+import { ROOT } from "../../../host/paths.ts";
+import { countMarks, type Mark, readMarks } from "./marks.ts";
 
 export interface Bundle {
 	readonly path: string;

@@ -1,12 +1,12 @@
 /** The options of `npm run sim`. */
 import { availableParallelism } from "node:os";
 import { type Command, InvalidArgumentError } from "commander";
-import { npmCommand } from "../../../host/terminal/npm-command";
-import { integer } from "../../../host/terminal/parse";
-import { commandOptions, NO_FAULT } from "../../../sim/options/command";
-import { FAULTS, type FaultName, isFaultName, SPECIAL_FAULTS } from "../../../sim/options/names";
-import type { Overrides } from "../../../sim/options/options";
-import { PALETTE, parseStrike, type Strike } from "../../../sim/options/palette";
+import { npmCommand } from "../../../host/terminal/npm-command.ts";
+import { integer } from "../../../host/terminal/parse.ts";
+import { commandOptions, NO_FAULT } from "../../../sim/options/command.ts";
+import { FAULTS, type FaultName, isFaultName, SPECIAL_FAULTS } from "../../../sim/options/names.ts";
+import type { Overrides } from "../../../sim/options/options.ts";
+import { PALETTE, parseStrike, type Strike } from "../../../sim/options/palette.ts";
 
 const SEED_MAX = 0xffffffff;
 const SEEDS = 1000;

@@ -4,11 +4,11 @@
  * happened.
  */
 
-import { IMPOSSIBLE, whyImpossible } from "../../../sim/faults/impossible";
-import { STATES } from "../../../sim/faults/states";
-import { FAULTS } from "../../../sim/options/names";
-import type { Mark } from "./marks";
-import type { Totals } from "./totals";
+import { IMPOSSIBLE, whyImpossible } from "../../../sim/faults/impossible.ts";
+import { STATES } from "../../../sim/faults/states.ts";
+import { FAULTS } from "../../../sim/options/names.ts";
+import type { Mark } from "./marks.ts";
+import type { Totals } from "./totals.ts";
 
 const NAME_WIDTH = 24;
 

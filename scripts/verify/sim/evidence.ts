@@ -5,10 +5,10 @@
 import { execFileSync } from "node:child_process";
 import { appendFileSync, existsSync, mkdirSync, readFileSync } from "node:fs";
 import { dirname } from "node:path";
-import { ROOT } from "../../../host/paths";
-import { SIMULATOR } from "../source-hash";
-import type { Outcome } from "./sweep";
-import { addSums, NO_SUMS, type Sums } from "./totals";
+import { ROOT } from "../../../host/paths.ts";
+import { SIMULATOR } from "../source-hash.ts";
+import type { Outcome } from "./sweep.ts";
+import { addSums, NO_SUMS, type Sums } from "./totals.ts";
 
 /** The version of the sources, as git names it. */
 export interface Version {

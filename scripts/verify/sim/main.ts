@@ -1,14 +1,14 @@
 /** The command `npm run sim`, from its arguments to its exit code. */
 import { writeFileSync } from "node:fs";
-import { commandOf } from "../../../sim/options/command";
-import type { Bundle } from "./bundle";
-import { parse, type Request } from "./command-line";
-import { coverage } from "./coverage";
-import { appendEvidence, missing, readEvidence, readVersion, relevant, sumEvidence } from "./evidence";
-import { Pool } from "./pool";
-import { count, hexOf, Progress, printFailure, printProperties, printTotals, sumLines } from "./print";
-import { SEEDS_TRIED, shrink } from "./shrink";
-import { type Outcome, type Sweep, sweep } from "./sweep";
+import { commandOf } from "../../../sim/options/command.ts";
+import type { Bundle } from "./bundle.ts";
+import { parse, type Request } from "./command-line.ts";
+import { coverage } from "./coverage.ts";
+import { appendEvidence, missing, readEvidence, readVersion, relevant, sumEvidence } from "./evidence.ts";
+import { Pool } from "./pool.ts";
+import { count, hexOf, Progress, printFailure, printProperties, printTotals, sumLines } from "./print.ts";
+import { SEEDS_TRIED, shrink } from "./shrink.ts";
+import { type Outcome, type Sweep, sweep } from "./sweep.ts";
 
 /**
  * @param argv as in `process.argv`
@@ -19,7 +19,7 @@ export async function main(argv: readonly string[], bundled: () => Promise<Bundl
 	const request = parse(argv);
 	if (request.evidenceTable) return printEvidence(request.evidenceFile);
 	if (request.open) {
-		const { openSeed } = await import("../../../host/page/server/open");
+		const { openSeed } = await import("../../../host/page/server/open.ts");
 		await openSeed(request.from, request.overrides);
 		return 0;
 	}

@@ -4,7 +4,7 @@
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { ROOT } from "../../../host/paths";
+import { ROOT } from "../../../host/paths.ts";
 
 const MARK = /^(\s*)\/\/ Mark: (.*\S)\s*$/;
 const HITS = join(ROOT, "scripts/verify/sim/hits");

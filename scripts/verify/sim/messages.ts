@@ -1,6 +1,6 @@
 /** Messages between the command and the processes that run seeds. */
-import type { Overrides } from "../../../sim/options/options";
-import type { TotalsData } from "./totals";
+import type { Overrides } from "../../../sim/options/options.ts";
+import type { TotalsData } from "./totals.ts";
 
 /** A job: some seeds to run, one after the other. */
 export interface Job {

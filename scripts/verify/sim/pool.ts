@@ -4,8 +4,8 @@
  */
 import { type ChildProcess, fork } from "node:child_process";
 import { readFileSync } from "node:fs";
-import type { Done, Failure, Job, Said } from "./messages";
-import { Totals } from "./totals";
+import type { Done, Failure, Job, Said } from "./messages.ts";
+import { Totals } from "./totals.ts";
 
 /** Ends a run that allocates without limit long before the machine runs out of memory. */
 const HEAP_MEGABYTES = 1024;

@@ -1,10 +1,10 @@
 /** Prints progress, totals and failures. */
 
-import { commandOf } from "../../../sim/options/command";
-import { drawOptions, type Overrides } from "../../../sim/options/options";
-import type { Failure } from "./messages";
-import { TIMED_OUT } from "./pool";
-import type { Sums, Totals } from "./totals";
+import { commandOf } from "../../../sim/options/command.ts";
+import { drawOptions, type Overrides } from "../../../sim/options/options.ts";
+import type { Failure } from "./messages.ts";
+import { TIMED_OUT } from "./pool.ts";
+import type { Sums, Totals } from "./totals.ts";
 
 /** Number of printed steps that led to a failure. */
 const LINES_SHOWN = 25;

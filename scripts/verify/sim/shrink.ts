@@ -3,9 +3,9 @@
  * Such a change also changes the random numbers, so some neighbouring seeds are tried too: a failure that needed luck
  * may show again in one of them.
  */
-import { drawOptions, type Overrides } from "../../../sim/options/options";
-import type { Failure } from "./messages";
-import type { Sweep } from "./sweep";
+import { drawOptions, type Overrides } from "../../../sim/options/options.ts";
+import type { Failure } from "./messages.ts";
+import type { Sweep } from "./sweep.ts";
 
 /** A run, described by the options of a command. */
 export interface Candidate {

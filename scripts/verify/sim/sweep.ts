@@ -2,9 +2,9 @@
  * Distributes many seeds over all processes, in small ranges and in order. The result does not depend on the number of
  * processes: a failure counts only once all seeds before it are known.
  */
-import type { Done, Failure, Job } from "./messages";
-import type { Pool } from "./pool";
-import { Totals } from "./totals";
+import type { Done, Failure, Job } from "./messages.ts";
+import type { Pool } from "./pool.ts";
+import { Totals } from "./totals.ts";
 
 /** A range takes a fraction of a second, so that all processes end at about the same time. */
 const SEEDS_A_RANGE = 10;

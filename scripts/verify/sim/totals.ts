@@ -1,10 +1,10 @@
 /** The sums of many runs. */
 
-import { Matrix, ROWS } from "../../../sim/faults/matrix";
-import type { FaultName } from "../../../sim/options/names";
-import type { Report } from "../../../sim/run/run";
-import { hashOfRuns } from "../../../sim/run/trace";
-import { NO_SERVICES } from "../../../sim/world/services";
+import { Matrix, ROWS } from "../../../sim/faults/matrix.ts";
+import type { FaultName } from "../../../sim/options/names.ts";
+import type { Report } from "../../../sim/run/run.ts";
+import { hashOfRuns } from "../../../sim/run/trace.ts";
+import { NO_SERVICES } from "../../../sim/world/services.ts";
 
 const ZEROS = {
 	seeds: 0,

@@ -1,13 +1,13 @@
 /** A process that runs seeds for the command, bundled with the simulator (`pool.ts`). */
 
-import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
-import type { Overrides } from "../../../sim/options/options";
-import { drawOptions } from "../../../sim/options/options";
-import { simulate, Violation } from "../../../sim/run/run";
-import { clearHits, takeHits } from "./hits";
-import type { Done, Failure, Job, Said } from "./messages";
-import { propertyOf } from "./property";
-import { Totals } from "./totals";
+import { NODE_CIPHER } from "../../../platform/node/drivers/cipher.ts";
+import type { Overrides } from "../../../sim/options/options.ts";
+import { drawOptions } from "../../../sim/options/options.ts";
+import { simulate, Violation } from "../../../sim/run/run.ts";
+import { clearHits, takeHits } from "./hits.ts";
+import type { Done, Failure, Job, Said } from "./messages.ts";
+import { propertyOf } from "./property.ts";
+import { Totals } from "./totals.ts";
 
 /** Number of lines that are sent together. */
 const LINES_MAX = 500;

@@ -7,10 +7,10 @@ import { once } from "node:events";
 import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { homedir, tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
-import { BUILD, ROOT } from "../../../host/paths";
-import { onEnding } from "../../../host/system/ending";
-import { pathWithoutLinux } from "./other-system";
-import { projectFiles } from "./project-files";
+import { BUILD, ROOT } from "../../../host/paths.ts";
+import { onEnding } from "../../../host/system/ending.ts";
+import { pathWithoutLinux } from "./other-system.ts";
+import { projectFiles } from "./project-files.ts";
 
 const NOBODY = 65534;
 const TMPDIR_LENGTH_ON_MACOS = 48;

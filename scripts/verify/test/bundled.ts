@@ -1,7 +1,7 @@
 /**
  * Runs files of tests from one bundle, which takes a third less time than with the loader:
  *
- *   node --import tsx scripts/verify/test/bundled.ts FILE...
+ *   node scripts/verify/test/bundled.ts FILE...
  *
  * The lines of a stack trace are those of the bundle. `npx mocha FILE` shows those of the source.
  */
@@ -10,7 +10,7 @@ import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { build } from "esbuild";
 import { beside, FOR_NODE, withConstants } from "../../../host/build/for-node.mjs";
-import { BUILD, ROOT } from "../../../host/paths";
+import { BUILD, ROOT } from "../../../host/paths.ts";
 
 const folder = join(BUILD, "bundles");
 const outfile = join(folder, `${process.pid}.mjs`);

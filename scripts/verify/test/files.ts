@@ -1,7 +1,7 @@
 /** The files of tests, and which of them the quick set has. A list names files by the start of their paths in test/. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { ROOT } from "../../../host/paths";
+import { ROOT } from "../../../host/paths.ts";
 
 const TEST_FILES = readdirSync(join(ROOT, "test"), { recursive: true, encoding: "utf8" })
 	.filter((path) => path.endsWith(".test.ts"))

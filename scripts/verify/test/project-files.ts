@@ -1,7 +1,7 @@
 /** The files of the project. A downloaded archive has no git that could list them. */
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import { ROOT } from "../../../host/paths";
+import { ROOT } from "../../../host/paths.ts";
 
 /** What .gitignore names, and the hidden files of git and of editors. */
 const IGNORED = [

@@ -4,9 +4,9 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { rootCertificates } from "node:tls";
 import { stripVTControlCharacters } from "node:util";
-import { BUILD } from "../../../host/paths";
-import { count, failures, passedSoFar, slowest } from "./output";
-import type { Lane, Phase, Step } from "./steps";
+import { BUILD } from "../../../host/paths.ts";
+import { count, failures, passedSoFar, slowest } from "./output.ts";
+import type { Lane, Phase, Step } from "./steps.ts";
 
 /**
  * Runs a program only while no other wants the processor (sched(7)). Linux may first share the processor among sessions,

@@ -1,7 +1,7 @@
 /** The checks of `npm test` and of `npm test -- --all`, and which of them run at the same time. */
 import { availableParallelism } from "node:os";
-import { below, files, QUICK_FILES } from "./files";
-import { SWEEPS } from "./sweeps";
+import { below, files, QUICK_FILES } from "./files.ts";
+import { SWEEPS } from "./sweeps.ts";
 
 export interface Step {
 	/** For `--only` and `--from`. */
@@ -38,7 +38,7 @@ const CORES = Math.min(availableParallelism(), 8);
 const step = (name: string, title: string, command: readonly string[]): Step => ({ name, title, command });
 const untimed = (...given: Parameters<typeof step>): Step => ({ ...step(...given), isUntimed: true });
 const tool = (name: string, ...words: string[]) => [`node_modules/.bin/${name}`, ...words];
-const script = (path: string, ...words: string[]) => ["node", "--import", "tsx", `scripts/${path}.ts`, ...words];
+const script = (path: string, ...words: string[]) => ["node", `scripts/${path}.ts`, ...words];
 /** With a tenth of the random cases (test/cases.ts). */
 const quick = (command: readonly string[]) => ["env", "BALSA_QUICK=1", ...command];
 const mocha = (...words: string[]) => tool("mocha", "--config=test/boards/.mocharc.json", "--reporter=list", ...words);
@@ -66,17 +66,13 @@ const IS_ROOT = process.getuid?.() === 0;
 
 const STATIC: Lane = [
 	step("types", "all but the page", tool("tsc", "--noEmit")),
+	step("xs-types", "code for boards stays within what XS has", tool("tsc", "-p", "tsconfig-boards.json")),
 	step("page-types", "the page", tool("tsc", "-p", "host/page/browser")),
 	step("board-types", "a program in TypeScript for a board", tool("tsc", "-p", "examples/greenhouse")),
 	step("lint", "lint and format", tool("biome", "check", ".")),
 	step("unused", "no unused exports, files or dependencies", tool("knip", "--no-progress")),
 ];
-const FIRMWARE = step("firmware", "for the emulated board", [
-	"node",
-	"--import",
-	"tsx",
-	"host/build/board-firmware.ts",
-]);
+const FIRMWARE = step("firmware", "for the emulated board", ["node", "host/build/board-firmware.ts"]);
 /** Beside the other tests, its build can take longer than a test waits for `npm start`. */
 const FIRMWARE_F = step("firmware-f", "the same for profile F", [...FIRMWARE.command, "--profile", "F"]);
 const WITH_SDK = step(

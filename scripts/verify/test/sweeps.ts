@@ -1,10 +1,10 @@
 /** The steps of `npm test -- --all` that try something new after each change of the source that they run. */
-import { firstSeedOf, SIMULATED_BOARDS, SIMULATOR } from "../source-hash";
+import { firstSeedOf, SIMULATED_BOARDS, SIMULATOR } from "../source-hash.ts";
 
 const FIRST_SEED = firstSeedOf(SIMULATOR);
 const FIRST_SITE = firstSeedOf([...SIMULATED_BOARDS, "host", "test/site"]);
 
-const script = (name: string, words: string) => `node --import tsx scripts/verify/${name}.ts ${words}`.split(" ");
+const script = (name: string, words: string) => `node scripts/verify/${name}.ts ${words}`.split(" ");
 
 /** @param skipped seeds of the other steps, because an option changes only a part of what a seed draws */
 function seeds(name: string, skipped: number, count: number, what: string, ...options: string[]) {
@@ -21,7 +21,7 @@ export const SWEEPS: readonly { name: string; title: string; command: readonly s
 	{
 		name: "sites",
 		title: `120 seeds from ${FIRST_SITE}: whole sites keep their promises`,
-		command: `node --import tsx test/site/main.ts --seed ${FIRST_SITE} --seeds 120`.split(" "),
+		command: `node test/site/main.ts --seed ${FIRST_SITE} --seeds 120`.split(" "),
 	},
 	{
 		name: "mutants",

@@ -1,7 +1,7 @@
 /**
  * Runs the core's tests inside XS: on this machine with sanitizers for our C code, and on the emulated board.
  *
- *   node --import tsx scripts/verify/test/xs.ts [--host] [--translated] [TEST.xs.ts...]
+ *   node scripts/verify/test/xs.ts [--host] [--translated] [TEST.xs.ts...]
  *
  * `--host` leaves out the board. Balsa's functions run as compact code, and with `--translated` the tests' own do too.
  * Without file names, all tests of test/xs run.
@@ -9,9 +9,9 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { ROOT } from "../../../host/paths";
-import { runOnXs } from "../../harness/run-on-xs";
-import type { XsTarget } from "../../harness/xs-target";
+import { ROOT } from "../../../host/paths.ts";
+import { runOnXs } from "../../harness/run-on-xs.ts";
+import type { XsTarget } from "../../harness/xs-target.ts";
 
 const FOLDER = "test/xs";
 

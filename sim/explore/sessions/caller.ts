@@ -1,13 +1,13 @@
 /** A real client, and the program that calls it. The search fires the client's timers, in any order. */
-import { type Call, DUE, FREE, RESTING, WAITING } from "../../../core/client/call";
-import { Client } from "../../../core/client/client";
-import { onDeadline, onSilence } from "../../../core/client/retry-policy";
-import { DONE, OUTCOME_UNKNOWN } from "../../../core/reasons";
-import { OPERATION_REGISTER } from "../../../core/wire/client-messages";
-import { CLUSTER_ID } from "./member";
-import { type Datagram, Datagrams, type Input, type Subject } from "./party";
-import { type CallRecord, valueOfPut } from "./promises";
-import type { SessionBounds } from "./scopes";
+import { type Call, DUE, FREE, RESTING, WAITING } from "../../../core/client/call.ts";
+import { Client } from "../../../core/client/client.ts";
+import { onDeadline, onSilence } from "../../../core/client/retry-policy.ts";
+import { DONE, OUTCOME_UNKNOWN } from "../../../core/reasons.ts";
+import { OPERATION_REGISTER } from "../../../core/wire/client-messages.ts";
+import { CLUSTER_ID } from "./member.ts";
+import { type Datagram, Datagrams, type Input, type Subject } from "./party.ts";
+import { type CallRecord, valueOfPut } from "./promises.ts";
+import type { SessionBounds } from "./scopes.ts";
 
 export interface CallerFacts {
 	readonly calls: readonly CallRecord[];

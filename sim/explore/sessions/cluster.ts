@@ -1,16 +1,16 @@
 /** The members, and what can happen to them besides the clients' requests. */
-import { CLOSE, Command, PUT, REGISTER, U32_MAX } from "../../../core/command";
-import { ENTRY_COMMAND, ENTRY_CONFIGURATION, ENTRY_NO_OP } from "../../../core/entry";
-import { PROFILE_S } from "../../../core/limits";
-import { OPENING_BYTES, writeOpening } from "../../../core/opening";
-import { NO_CALL } from "../../../core/raft/data/proposals";
-import { LEADER } from "../../../core/raft/data/role";
-import { DONE, NO_LEADER } from "../../../core/reasons";
-import { MAY_READ, MAY_WRITE, PREFIX_AT } from "../../../core/replica/kv/users";
-import { USERS_BEGIN } from "../../../core/user-keys";
-import { configurationAt, LOADS, Member, USER } from "./member";
-import { type Datagram, Datagrams, type Input, type Subject } from "./party";
-import type { SessionBounds } from "./scopes";
+import { CLOSE, Command, PUT, REGISTER, U32_MAX } from "../../../core/command.ts";
+import { ENTRY_COMMAND, ENTRY_CONFIGURATION, ENTRY_NO_OP } from "../../../core/entry.ts";
+import { PROFILE_S } from "../../../core/limits.ts";
+import { OPENING_BYTES, writeOpening } from "../../../core/opening.ts";
+import { NO_CALL } from "../../../core/raft/data/proposals.ts";
+import { LEADER } from "../../../core/raft/data/role.ts";
+import { DONE, NO_LEADER } from "../../../core/reasons.ts";
+import { MAY_READ, MAY_WRITE, PREFIX_AT } from "../../../core/replica/kv/users.ts";
+import { USERS_BEGIN } from "../../../core/user-keys.ts";
+import { configurationAt, LOADS, Member, USER } from "./member.ts";
+import { type Datagram, Datagrams, type Input, type Subject } from "./party.ts";
+import type { SessionBounds } from "./scopes.ts";
 
 /** A small store is quick to save and to restore. */
 const SMALL = { keys: 2, keyBytes: 4, valueBytes: 12, liveBytes: 128, historyEvents: 2, historyBytes: 64, leases: 1 };

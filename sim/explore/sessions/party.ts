@@ -2,8 +2,8 @@
  * The states of one party, which is a client or the cluster. Many states of the search share a party's state, so the real
  * code runs only once for each state and input.
  */
-import { Table } from "../table";
-import { Heap, type Saved } from "./heap";
+import { Table } from "../table.ts";
+import { Heap, type Saved } from "./heap.ts";
 
 /** Something that can happen to a party. Equal inputs are the same object. */
 export interface Input {

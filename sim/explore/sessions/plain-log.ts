@@ -1,9 +1,9 @@
 /** Takes the place of Raft for `Requests`: a log whose entries the search commits or drops. The other scopes check Raft. */
 
-import type { Limits } from "../../../core/limits";
-import { NO_CALL } from "../../../core/raft/data/proposals";
-import { FOLLOWER } from "../../../core/raft/data/role";
-import { DONE } from "../../../core/reasons";
+import type { Limits } from "../../../core/limits.ts";
+import { NO_CALL } from "../../../core/raft/data/proposals.ts";
+import { FOLLOWER } from "../../../core/raft/data/role.ts";
+import { DONE } from "../../../core/reasons.ts";
 
 export interface Entry {
 	readonly type: number;

@@ -1,6 +1,6 @@
 /** What docs/store.md promises about a client's writes. The checks see only the calls, and the values that were stored. */
-import { OPENINGS_LEVEL, OPERATIONS_LEVEL } from "../../../core/level";
-import type { SessionBounds } from "./scopes";
+import { OPENINGS_LEVEL, OPERATIONS_LEVEL } from "../../../core/level.ts";
+import type { SessionBounds } from "./scopes.ts";
 
 export interface CallRecord {
 	readonly verb: string;

@@ -1,6 +1,6 @@
 /** The bounds of the searches of the sessions. Each scope allows few things, so that its search ends. */
-import { HIGHEST_LEVEL, OPENINGS_LEVEL, OPERATIONS_LEVEL } from "../../../core/level";
-import { FIRST_LEVEL } from "../../../core/raft/data/levels";
+import { HIGHEST_LEVEL, OPENINGS_LEVEL, OPERATIONS_LEVEL } from "../../../core/level.ts";
+import { FIRST_LEVEL } from "../../../core/raft/data/levels.ts";
 
 export interface SessionBounds {
 	/** The cluster level at the start. */

@@ -3,12 +3,12 @@
  * promises.ts. A request that was sent once can arrive at any later time, and again. An answer arrives at once or never:
  * a client that gets it later only sends its next requests later. With `delays`, answers also overtake each other.
  */
-import { Numbers, States } from "../states";
-import { Caller, type CallerFacts } from "./caller";
-import { Cluster } from "./cluster";
-import { type Datagram, type Input, Party, START } from "./party";
-import { checkApplied, checkOutcomes, clientOfPut, nameOfPut } from "./promises";
-import type { SessionBounds } from "./scopes";
+import { Numbers, States } from "../states.ts";
+import { Caller, type CallerFacts } from "./caller.ts";
+import { Cluster } from "./cluster.ts";
+import { type Datagram, type Input, Party, START } from "./party.ts";
+import { checkApplied, checkOutcomes, clientOfPut, nameOfPut } from "./promises.ts";
+import type { SessionBounds } from "./scopes.ts";
 
 export interface SessionResult {
 	readonly states: number;

@@ -1,10 +1,10 @@
 /** The jobs of a board that drains. */
 import assert from "node:assert/strict";
-import type { Job, LeadOptions } from "../../../application/job/campaign";
-import { share } from "../../../application/recipes/all";
-import { nextDrainOrder } from "../../../core/raft/hand-over";
-import { withPins } from "../pins";
-import { Plant, type Station } from "../plant";
+import type { Job, LeadOptions } from "../../../application/job/campaign.ts";
+import { share } from "../../../application/recipes/all.ts";
+import { nextDrainOrder } from "../../../core/raft/hand-over.ts";
+import { withPins } from "../pins.ts";
+import { Plant, type Station } from "../plant.ts";
 
 /** Five members, of which the first `count` followers ask for the job "pump", in their order. */
 async function pumps(count: number, optionsOf: (at: number) => Partial<LeadOptions> = () => ({})) {

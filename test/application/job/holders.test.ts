@@ -1,20 +1,20 @@
 /** One name has one holder: beside etcd's clients, and whatever range is deleted. */
 import assert from "node:assert/strict";
-import { Request } from "../../../application/access/call-queue";
-import { share } from "../../../application/recipes/all";
-import type { Call } from "../../../core/client/call";
-import type { Client } from "../../../core/client/client";
-import { EXCLUDING, waiterKey } from "../../../core/client/keys";
-import type { Verb } from "../../../core/client/recipes/driver";
-import { bytesOf } from "../../../core/client/recipes/names";
-import { deleteRange, grant, transact } from "../../../core/client/store-calls";
-import { TransactionBuilder } from "../../../core/client/transaction-builder";
-import { PROFILE_F, PROFILE_F_PARTITION_BYTES, PROFILE_M } from "../../../core/limits";
-import { DONE, reasonName } from "../../../core/reasons";
-import { World } from "../../../sim/world/world";
-import { SimulatedClient } from "../../core/client/simulated-client";
-import { askNode, cut, leaderOf, OPTIONS, started } from "../../core/replica/asked-world";
-import { elected } from "../plant";
+import { Request } from "../../../application/access/call-queue.ts";
+import { share } from "../../../application/recipes/all.ts";
+import type { Call } from "../../../core/client/call.ts";
+import type { Client } from "../../../core/client/client.ts";
+import { EXCLUDING, waiterKey } from "../../../core/client/keys.ts";
+import type { Verb } from "../../../core/client/recipes/driver.ts";
+import { bytesOf } from "../../../core/client/recipes/names.ts";
+import { deleteRange, grant, transact } from "../../../core/client/store-calls.ts";
+import { TransactionBuilder } from "../../../core/client/transaction-builder.ts";
+import { PROFILE_F, PROFILE_F_PARTITION_BYTES, PROFILE_M } from "../../../core/limits.ts";
+import { DONE, reasonName } from "../../../core/reasons.ts";
+import { World } from "../../../sim/world/world.ts";
+import { SimulatedClient } from "../../core/client/simulated-client.ts";
+import { askNode, cut, leaderOf, OPTIONS, started } from "../../core/replica/asked-world.ts";
+import { elected } from "../plant.ts";
 
 const put =
 	(key: Uint8Array, lease: number): Verb =>

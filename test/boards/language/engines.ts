@@ -2,10 +2,10 @@
 import { spawnSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { measureMemory } from "../../../host/build/chip/memory";
-import { makeForHost } from "../../../host/build/moddable/build";
-import { BUILD, ROOT } from "../../../host/paths";
-import { Boards } from "../../../host/testing/boards";
+import { measureMemory } from "../../../host/build/chip/memory.ts";
+import { makeForHost } from "../../../host/build/moddable/build.ts";
+import { BUILD, ROOT } from "../../../host/paths.ts";
+import { Boards } from "../../../host/testing/boards.ts";
 
 const ON_BOARD =
 	'import Cluster from "balsa"; const begin = () => new Cluster(), print = (line) => trace(line, "\\n");';

@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { namedSdk } from "../../sdk";
-import { inImage, inSdk, inTest } from "./engines";
+import { namedSdk } from "../../sdk.ts";
+import { inImage, inSdk, inTest } from "./engines.ts";
 
 const LINES = readFileSync(join(import.meta.dirname, "cases.txt"), "utf8").match(/^[^#\n].*/gm) ?? [];
 const SAME = LINES.filter((line) => !line.startsWith("!"));

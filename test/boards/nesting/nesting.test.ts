@@ -1,9 +1,9 @@
 /** The machine stack of each chip, as `balsa esp32 memory` judges it. */
 import assert from "node:assert/strict";
 import { join } from "node:path";
-import { measureMemory } from "../../../host/build/chip/memory";
-import { judgeStack } from "../../../host/build/chip/stack";
-import { defaultCreation } from "../../../host/build/moddable/manifest";
+import { measureMemory } from "../../../host/build/chip/memory.ts";
+import { judgeStack } from "../../../host/build/chip/stack.ts";
+import { defaultCreation } from "../../../host/build/moddable/manifest.ts";
 
 describe("nested async functions in Balsa's callbacks", () => {
 	let output = "";

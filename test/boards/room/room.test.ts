@@ -1,7 +1,7 @@
 /** A program may set its own pools, so it keeps fitting only if Balsa takes no more of either pool than it did. */
 import assert from "node:assert/strict";
 import { join } from "node:path";
-import { measureMemory } from "../../../host/build/chip/memory";
+import { measureMemory } from "../../../host/build/chip/memory.ts";
 
 /**
  * The free bytes that `measureMemory` of 52182f03 gives for this folder's program, in a cluster of that release's highest

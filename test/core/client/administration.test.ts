@@ -1,8 +1,8 @@
 /** Reading the members page and changing the members, with the production client against whole replicas. */
 import { strict as assert } from "node:assert";
-import { change, MembersPage, members, membersOfAny } from "../../../core/client/administration";
-import { transfer } from "../../../core/client/node-calls";
-import { Configuration, NOBODY, ROLE_LEARNER, ROLE_VOTER } from "../../../core/configuration";
+import { change, MembersPage, members, membersOfAny } from "../../../core/client/administration.ts";
+import { transfer } from "../../../core/client/node-calls.ts";
+import { Configuration, NOBODY, ROLE_LEARNER, ROLE_VOTER } from "../../../core/configuration.ts";
 import {
 	BAD_CONFIGURATION,
 	BAD_REQUEST,
@@ -12,11 +12,11 @@ import {
 	NOT_CAUGHT_UP,
 	OUTCOME_UNKNOWN,
 	UNREACHABLE,
-} from "../../../core/reasons";
-import { PORT, type SimulatedNode, World } from "../../../sim/world/world";
-import { configurationTextOf } from "../raft/configurations";
-import { ask, booted, OPTIONS } from "../replica/asked-world";
-import { type SimulatedAnswer, SimulatedClient } from "./simulated-client";
+} from "../../../core/reasons.ts";
+import { PORT, type SimulatedNode, World } from "../../../sim/world/world.ts";
+import { configurationTextOf } from "../raft/configurations.ts";
+import { ask, booted, OPTIONS } from "../replica/asked-world.ts";
+import { type SimulatedAnswer, SimulatedClient } from "./simulated-client.ts";
 
 const PLACES = 15;
 

@@ -1,5 +1,5 @@
-import type { Call } from "../../../core/client/call";
-import { isTooLong } from "../../../core/client/paths";
+import type { Call } from "../../../core/client/call.ts";
+import { isTooLong } from "../../../core/client/paths.ts";
 
 export type Answer = ReturnType<typeof answerOf>;
 

@@ -1,11 +1,11 @@
 import { strict as assert } from "node:assert";
-import { Client } from "../../../core/client/client";
-import { BOARD_CLIENT_LIMITS, type ClientLimits, clientFootprint } from "../../../core/client/limits";
-import { PROFILE_M } from "../../../core/limits";
-import { BAD_REQUEST, BUSY, CONFLICT, DONE, KEY_NOT_FOUND, REQUEST_TOO_LARGE } from "../../../core/reasons";
-import { OPERATION_WRITE } from "../../../core/wire/client-messages";
-import { SILENT } from "./fake-cluster";
-import { bytes, LIMITS, World } from "./world";
+import { Client } from "../../../core/client/client.ts";
+import { BOARD_CLIENT_LIMITS, type ClientLimits, clientFootprint } from "../../../core/client/limits.ts";
+import { PROFILE_M } from "../../../core/limits.ts";
+import { BAD_REQUEST, BUSY, CONFLICT, DONE, KEY_NOT_FOUND, REQUEST_TOO_LARGE } from "../../../core/reasons.ts";
+import { OPERATION_WRITE } from "../../../core/wire/client-messages.ts";
+import { SILENT } from "./fake-cluster.ts";
+import { bytes, LIMITS, World } from "./world.ts";
 
 const wrote = (world: World) => world.cluster.requests.filter(({ request }) => request.operation === OPERATION_WRITE);
 

@@ -1,10 +1,10 @@
 /** A refusal promises that nothing was applied, but members of earlier releases refuse a retry without asking its session. */
 import assert from "node:assert/strict";
-import { ask, type Driver } from "../../../core/client/recipes/driver";
-import * as reasons from "../../../core/reasons";
-import { OPERATION_WRITE } from "../../../core/wire/client-messages";
-import { SILENT } from "./fake-cluster";
-import { replies, warm } from "./world";
+import { ask, type Driver } from "../../../core/client/recipes/driver.ts";
+import * as reasons from "../../../core/reasons.ts";
+import { OPERATION_WRITE } from "../../../core/wire/client-messages.ts";
+import { SILENT } from "./fake-cluster.ts";
+import { replies, warm } from "./world.ts";
 
 const { BUSY, FORBIDDEN, NOT_LEADER, OUTCOME_UNKNOWN } = reasons;
 

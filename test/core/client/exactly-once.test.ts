@@ -1,9 +1,9 @@
 import { strict as assert } from "node:assert";
 import * as fc from "fast-check";
-import { TIMEOUT_MS } from "../../../core/client/timing";
-import { DONE, isRefusal, KEY_NOT_FOUND, OUTCOME_UNKNOWN } from "../../../core/reasons";
-import { cases, IS_QUICK } from "../../cases";
-import { bytes, World } from "./world";
+import { TIMEOUT_MS } from "../../../core/client/timing.ts";
+import { DONE, isRefusal, KEY_NOT_FOUND, OUTCOME_UNKNOWN } from "../../../core/reasons.ts";
+import { cases, IS_QUICK } from "../../cases.ts";
+import { bytes, World } from "./world.ts";
 
 /** The longest time that a copy of a datagram stays in the network. */
 const DELAY_MS_MAX = 3000;

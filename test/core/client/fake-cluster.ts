@@ -3,7 +3,7 @@
  * the member that a test makes leader applies a command at once. Sessions follow the thesis (§6.3).
  */
 
-import { writeIntegers } from "../../../core/bytes";
+import { writeIntegers } from "../../../core/bytes.ts";
 import {
 	CLOSE,
 	COMMANDS,
@@ -20,10 +20,10 @@ import {
 	REGISTER,
 	SEQUENCE,
 	SESSION,
-} from "../../../core/command";
-import { ROLE_VOTER } from "../../../core/configuration";
-import { ENTRY_COMMAND } from "../../../core/entry";
-import { DATAGRAM_BYTES, PROFILE_M } from "../../../core/limits";
+} from "../../../core/command.ts";
+import { ROLE_VOTER } from "../../../core/configuration.ts";
+import { ENTRY_COMMAND } from "../../../core/entry.ts";
+import { DATAGRAM_BYTES, PROFILE_M } from "../../../core/limits.ts";
 import {
 	COMPACTED,
 	DONE,
@@ -33,14 +33,14 @@ import {
 	reasonName,
 	SEQUENCE_STALE,
 	SESSION_EXPIRED,
-} from "../../../core/reasons";
-import type { Reply as StoreReply } from "../../../core/reply";
-import { Range } from "../../../core/store/range";
-import { Store } from "../../../core/store/store";
-import * as wire from "../../../core/wire/client-messages";
-import { Codec } from "../../../core/wire/codec";
-import { ACCEPTED } from "../../../core/wire/drops";
-import { BODY_OFFSET, Frame } from "../../../core/wire/frame";
+} from "../../../core/reasons.ts";
+import type { Reply as StoreReply } from "../../../core/reply.ts";
+import { Range } from "../../../core/store/range.ts";
+import { Store } from "../../../core/store/store.ts";
+import * as wire from "../../../core/wire/client-messages.ts";
+import { Codec } from "../../../core/wire/codec.ts";
+import { ACCEPTED } from "../../../core/wire/drops.ts";
+import { BODY_OFFSET, Frame } from "../../../core/wire/frame.ts";
 import {
 	STATUS_COLUMNS,
 	STATUS_ID,
@@ -48,7 +48,7 @@ import {
 	STATUS_MEMBER_ROLE,
 	STATUS_ROLE,
 	STATUS_TERM,
-} from "../../../core/wire/status";
+} from "../../../core/wire/status.ts";
 
 export const CLUSTER_HIGH = 0x8f0c9a3b;
 export const CLUSTER_LOW = 0x5d17e642;

@@ -1,5 +1,5 @@
 /** Odd arguments, and the places in a good call at which they can stand. */
-import type { Random } from "../../../sim/random";
+import type { Random } from "../../../sim/random.ts";
 
 /** None of them is a port or a host name, so no call with them reaches anybody else. */
 export const ODD: readonly unknown[] = [

@@ -1,16 +1,16 @@
 import assert from "node:assert/strict";
 import * as fc from "fast-check";
-import { Optimistic, SERIALIZABLE, SNAPSHOT_ISOLATION } from "../../../core/client/optimistic";
-import { TransactionBuilder } from "../../../core/client/transaction-builder";
-import * as commands from "../../../core/command";
-import { ENTRY_COMMAND } from "../../../core/entry";
-import { PROFILE_M } from "../../../core/limits";
-import { DONE } from "../../../core/reasons";
-import { Store } from "../../../core/store/store";
-import { type Bounds, isWithin } from "../../../sim/store/commands";
-import { StoreModel } from "../../../sim/store/model";
-import { cases, IS_QUICK } from "../../cases";
-import { encode } from "../store/machine";
+import { Optimistic, SERIALIZABLE, SNAPSHOT_ISOLATION } from "../../../core/client/optimistic.ts";
+import { TransactionBuilder } from "../../../core/client/transaction-builder.ts";
+import * as commands from "../../../core/command.ts";
+import { ENTRY_COMMAND } from "../../../core/entry.ts";
+import { PROFILE_M } from "../../../core/limits.ts";
+import { DONE } from "../../../core/reasons.ts";
+import { Store } from "../../../core/store/store.ts";
+import { type Bounds, isWithin } from "../../../sim/store/commands.ts";
+import { StoreModel } from "../../../sim/store/model.ts";
+import { cases, IS_QUICK } from "../../cases.ts";
+import { encode } from "../store/machine.ts";
 
 const KEYS = ["\0", "a", "a\0", "ab", "b", "c"];
 

@@ -3,14 +3,14 @@
  * that cannot be made shorter.
  */
 import assert from "node:assert/strict";
-import { LINEARIZABLE, rangeFrom } from "../../../core/client/node-calls";
-import { PROFILE_M } from "../../../core/limits";
-import { DONE, OUTCOME_UNKNOWN, TOO_LONG_FOR_PATH, UNREACHABLE } from "../../../core/reasons";
-import { PAGE_PAIR, PageReader } from "../../../core/wire/page";
-import { CALM } from "../../../sim/options/links";
-import { BASE_ADDRESS, World } from "../../../sim/world/world";
-import { ask, askNode, followerOf, started } from "../replica/asked-world";
-import { type SimulatedAnswer, SimulatedClient } from "./simulated-client";
+import { LINEARIZABLE, rangeFrom } from "../../../core/client/node-calls.ts";
+import { PROFILE_M } from "../../../core/limits.ts";
+import { DONE, OUTCOME_UNKNOWN, TOO_LONG_FOR_PATH, UNREACHABLE } from "../../../core/reasons.ts";
+import { PAGE_PAIR, PageReader } from "../../../core/wire/page.ts";
+import { CALM } from "../../../sim/options/links.ts";
+import { BASE_ADDRESS, World } from "../../../sim/world/world.ts";
+import { ask, askNode, followerOf, started } from "../replica/asked-world.ts";
+import { type SimulatedAnswer, SimulatedClient } from "./simulated-client.ts";
 
 const KEYS = 30;
 const NUMBER = 1;

@@ -1,16 +1,16 @@
 /** Watches of keys that nobody changes, while other keys change more than the history holds. */
 import assert from "node:assert/strict";
-import { deleteRange, transact } from "../../../core/client/store-calls";
-import { TransactionBuilder } from "../../../core/client/transaction-builder";
-import { Watch } from "../../../core/client/watch";
-import { type Limits, PROFILE_A, PROFILE_F, PROFILE_F_PARTITION_BYTES, PROFILE_M } from "../../../core/limits";
-import { COMPACTED, DONE } from "../../../core/reasons";
-import { OPERATION_WATCH } from "../../../core/wire/client-messages";
-import { ClientEnd } from "../../../sim/world/client-end";
-import { type SimulatedNode, World } from "../../../sim/world/world";
-import { ask, askNode, cut, followerOf, leaderOf, OPTIONS, started } from "../replica/asked-world";
-import { bytesOf } from "../store/machine";
-import { SimulatedClient } from "./simulated-client";
+import { deleteRange, transact } from "../../../core/client/store-calls.ts";
+import { TransactionBuilder } from "../../../core/client/transaction-builder.ts";
+import { Watch } from "../../../core/client/watch.ts";
+import { type Limits, PROFILE_A, PROFILE_F, PROFILE_F_PARTITION_BYTES, PROFILE_M } from "../../../core/limits.ts";
+import { COMPACTED, DONE } from "../../../core/reasons.ts";
+import { OPERATION_WATCH } from "../../../core/wire/client-messages.ts";
+import { ClientEnd } from "../../../sim/world/client-end.ts";
+import { type SimulatedNode, World } from "../../../sim/world/world.ts";
+import { ask, askNode, cut, followerOf, leaderOf, OPTIONS, started } from "../replica/asked-world.ts";
+import { bytesOf } from "../store/machine.ts";
+import { SimulatedClient } from "./simulated-client.ts";
 
 type Keys = readonly [key: string, end: string];
 

@@ -1,9 +1,9 @@
 import { strict as assert } from "node:assert";
-import { HOPS_MAX, RETRY_MS_MAX, RETRY_MS_MIN, TIMEOUT_MS } from "../../../core/client/timing";
-import * as reasons from "../../../core/reasons";
-import { OPERATION_GET, OPERATION_WRITE } from "../../../core/wire/client-messages";
-import { SILENT } from "./fake-cluster";
-import { replies, World, warm } from "./world";
+import { HOPS_MAX, RETRY_MS_MAX, RETRY_MS_MIN, TIMEOUT_MS } from "../../../core/client/timing.ts";
+import * as reasons from "../../../core/reasons.ts";
+import { OPERATION_GET, OPERATION_WRITE } from "../../../core/wire/client-messages.ts";
+import { SILENT } from "./fake-cluster.ts";
+import { replies, World, warm } from "./world.ts";
 
 const { BUSY, DONE, NO_LEADER, NOT_LEADER, OUTCOME_UNKNOWN, UNREACHABLE } = reasons;
 

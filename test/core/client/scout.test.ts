@@ -1,17 +1,17 @@
 /** The scout in the link of a client board, against whole nodes with a key in the simulator. */
 import assert from "node:assert/strict";
-import type { Host } from "../../../application/access/host";
-import { RemoteLink } from "../../../application/remote/link";
-import type { Client } from "../../../core/client/client";
-import { DATAGRAM_BYTES, PROFILE_M } from "../../../core/limits";
-import type { Network } from "../../../core/ports";
-import { KEY_NOT_FOUND } from "../../../core/reasons";
-import { clientKey } from "../../../core/secure/keys";
-import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
-import { clientAddress } from "../../../sim/world/client-end";
-import { SECRET } from "../../../sim/world/sealing";
-import { CLUSTER_HIGH, CLUSTER_LOW, PORT, World } from "../../../sim/world/world";
-import { booted, OPTIONS } from "../replica/asked-world";
+import type { Host } from "../../../application/access/host.ts";
+import { RemoteLink } from "../../../application/remote/link.ts";
+import type { Client } from "../../../core/client/client.ts";
+import { DATAGRAM_BYTES, PROFILE_M } from "../../../core/limits.ts";
+import type { Network } from "../../../core/ports.ts";
+import { KEY_NOT_FOUND } from "../../../core/reasons.ts";
+import { clientKey } from "../../../core/secure/keys.ts";
+import { NODE_CIPHER } from "../../../platform/node/drivers/cipher.ts";
+import { clientAddress } from "../../../sim/world/client-end.ts";
+import { SECRET } from "../../../sim/world/sealing.ts";
+import { CLUSTER_HIGH, CLUSTER_LOW, PORT, World } from "../../../sim/world/world.ts";
+import { booted, OPTIONS } from "../replica/asked-world.ts";
 
 const CLUSTER = { clusterHigh: CLUSTER_HIGH, clusterLow: CLUSTER_LOW };
 const KEY = { id: SECRET.id, user: 0, bytes: clientKey(NODE_CIPHER, CLUSTER, SECRET) };

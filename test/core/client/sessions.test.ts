@@ -1,11 +1,11 @@
 import { strict as assert } from "node:assert";
-import { TIMEOUT_MS } from "../../../core/client/timing";
-import { CLOSE } from "../../../core/command";
-import * as reasons from "../../../core/reasons";
-import { OPERATION_REGISTER, OPERATION_WRITE } from "../../../core/wire/client-messages";
-import { DROP_CLUSTER, DROP_RECEIVER, DROP_SHORT, DROP_TAG } from "../../../core/wire/drops";
-import { SILENT } from "./fake-cluster";
-import { replies, World, warm } from "./world";
+import { TIMEOUT_MS } from "../../../core/client/timing.ts";
+import { CLOSE } from "../../../core/command.ts";
+import * as reasons from "../../../core/reasons.ts";
+import { OPERATION_REGISTER, OPERATION_WRITE } from "../../../core/wire/client-messages.ts";
+import { DROP_CLUSTER, DROP_RECEIVER, DROP_SHORT, DROP_TAG } from "../../../core/wire/drops.ts";
+import { SILENT } from "./fake-cluster.ts";
+import { replies, World, warm } from "./world.ts";
 
 const { DONE, NOT_LEADER, OUTCOME_UNKNOWN } = reasons;
 

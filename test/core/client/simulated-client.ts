@@ -1,10 +1,10 @@
 /** The production client in the simulated world of whole replicas and network. */
-import type { Call } from "../../../core/client/call";
-import { Client } from "../../../core/client/client";
-import type { ClientLimits } from "../../../core/client/limits";
-import { ClientEnd } from "../../../sim/world/client-end";
-import { CLUSTER_HIGH, CLUSTER_LOW, type World } from "../../../sim/world/world";
-import { type Answer, answerOf } from "./answer";
+import type { Call } from "../../../core/client/call.ts";
+import { Client } from "../../../core/client/client.ts";
+import type { ClientLimits } from "../../../core/client/limits.ts";
+import { ClientEnd } from "../../../sim/world/client-end.ts";
+import { CLUSTER_HIGH, CLUSTER_LOW, type World } from "../../../sim/world/world.ts";
+import { type Answer, answerOf } from "./answer.ts";
 
 const LIMITS: ClientLimits = Object.freeze({ members: 7, writes: 8, reads: 8, requestBytes: 640 });
 

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import { compact, deleteRange, grant, prefixEnd, revoke, transact } from "../../../core/client/store-calls";
-import { TransactionBuilder } from "../../../core/client/transaction-builder";
-import { EQUAL, TARGET_VERSION } from "../../../core/program";
-import { COMPACTED, DONE, KEY_NOT_FOUND, LEASE_NOT_FOUND } from "../../../core/reasons";
-import type { Answer } from "./answer";
-import { bytes, World } from "./world";
+import { compact, deleteRange, grant, prefixEnd, revoke, transact } from "../../../core/client/store-calls.ts";
+import { TransactionBuilder } from "../../../core/client/transaction-builder.ts";
+import { EQUAL, TARGET_VERSION } from "../../../core/program.ts";
+import { COMPACTED, DONE, KEY_NOT_FOUND, LEASE_NOT_FOUND } from "../../../core/reasons.ts";
+import type { Answer } from "./answer.ts";
+import { bytes, World } from "./world.ts";
 
 describe("client: calls of the store", () => {
 	let world: World;

@@ -1,5 +1,5 @@
 import { strict as assert } from "node:assert";
-import { STEPS, STORM_ANSWERS, STORM_DIGEST, Storm } from "./storm";
+import { STEPS, STORM_ANSWERS, STORM_DIGEST, Storm } from "./storm.ts";
 
 describe("client: a storm", () => {
 	it("produces the same bytes on every engine", () => {

@@ -3,10 +3,10 @@
  * delays datagrams. It runs on V8 and on XS and must produce the same bytes. Like the client, it allocates nothing
  * after its constructor.
  */
-import { crc32c } from "../../../core/bytes";
-import { Client } from "../../../core/client/client";
-import { Jitter } from "../../../core/client/timing";
-import { DATAGRAM_BYTES } from "../../../core/limits";
+import { crc32c } from "../../../core/bytes.ts";
+import { Client } from "../../../core/client/client.ts";
+import { Jitter } from "../../../core/client/timing.ts";
+import { DATAGRAM_BYTES } from "../../../core/limits.ts";
 import {
 	BUSY,
 	CONFLICT,
@@ -16,7 +16,7 @@ import {
 	NOT_LEADER,
 	RECOVERING,
 	SESSION_EXPIRED,
-} from "../../../core/reasons";
+} from "../../../core/reasons.ts";
 import {
 	ClientMessage,
 	OPERATION_REGISTER,
@@ -28,10 +28,10 @@ import {
 	RESPONSE_SESSION,
 	RESPONSE_TERM,
 	responseKind,
-} from "../../../core/wire/client-messages";
-import { Codec } from "../../../core/wire/codec";
-import { ACCEPTED } from "../../../core/wire/drops";
-import { Frame } from "../../../core/wire/frame";
+} from "../../../core/wire/client-messages.ts";
+import { Codec } from "../../../core/wire/codec.ts";
+import { ACCEPTED } from "../../../core/wire/drops.ts";
+import { Frame } from "../../../core/wire/frame.ts";
 
 const MEMBERS = 5;
 const IN_FLIGHT = 16;

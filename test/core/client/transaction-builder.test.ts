@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { TransactionBuilder } from "../../../core/client/transaction-builder";
+import { TransactionBuilder } from "../../../core/client/transaction-builder.ts";
 import {
 	EQUAL,
 	GREATER,
@@ -7,9 +7,9 @@ import {
 	TARGET_VERSION,
 	TRANSACTION_DELETE,
 	TRANSACTION_PUT,
-} from "../../../core/program";
-import { BAD_REQUEST, DONE, REQUEST_TOO_LARGE, TOO_MANY_OPERATIONS } from "../../../core/reasons";
-import { program } from "../store/program";
+} from "../../../core/program.ts";
+import { BAD_REQUEST, DONE, REQUEST_TOO_LARGE, TOO_MANY_OPERATIONS } from "../../../core/reasons.ts";
+import { program } from "../store/program.ts";
 
 const bytesOf = (text: string): Uint8Array => Uint8Array.from(Buffer.from(text));
 const [a, b, long] = [bytesOf("a"), bytesOf("b"), new Uint8Array(300).fill(7)];

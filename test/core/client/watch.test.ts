@@ -1,15 +1,15 @@
 /** The watch of core/client at whole replicas. The simulator has it under all faults (sim/actors/watches.ts). */
 import assert from "node:assert/strict";
-import { Watch } from "../../../core/client/watch";
-import { COMPACT, DELETE_RANGE } from "../../../core/command";
-import { COMPACTED, DONE, KEY_TOO_LARGE } from "../../../core/reasons";
-import { WITH_BEFORE } from "../../../core/watch-flags";
-import { CALM } from "../../../sim/options/links";
-import { ClientEnd } from "../../../sim/world/client-end";
-import { type SimulatedNode, World } from "../../../sim/world/world";
-import { ask, cut, leaderOf, OPTIONS, started } from "../replica/asked-world";
-import { bytesOf, encode } from "../store/machine";
-import { SimulatedClient } from "./simulated-client";
+import { Watch } from "../../../core/client/watch.ts";
+import { COMPACT, DELETE_RANGE } from "../../../core/command.ts";
+import { COMPACTED, DONE, KEY_TOO_LARGE } from "../../../core/reasons.ts";
+import { WITH_BEFORE } from "../../../core/watch-flags.ts";
+import { CALM } from "../../../sim/options/links.ts";
+import { ClientEnd } from "../../../sim/world/client-end.ts";
+import { type SimulatedNode, World } from "../../../sim/world/world.ts";
+import { ask, cut, leaderOf, OPTIONS, started } from "../replica/asked-world.ts";
+import { bytesOf, encode } from "../store/machine.ts";
+import { SimulatedClient } from "./simulated-client.ts";
 
 const ALL = bytesOf("\0");
 const NOTHING = new Uint8Array(0);

@@ -1,9 +1,9 @@
 import { strict as assert } from "node:assert";
-import { CONFLICT, DONE, isRefusal, KEY_NOT_FOUND, OUTCOME_UNKNOWN } from "../../../core/reasons";
-import { CALM, type NetworkFaults } from "../../../sim/options/links";
-import { World } from "../../../sim/world/world";
-import { ask, booted, OPTIONS } from "../replica/asked-world";
-import { SimulatedClient } from "./simulated-client";
+import { CONFLICT, DONE, isRefusal, KEY_NOT_FOUND, OUTCOME_UNKNOWN } from "../../../core/reasons.ts";
+import { CALM, type NetworkFaults } from "../../../sim/options/links.ts";
+import { World } from "../../../sim/world/world.ts";
+import { ask, booted, OPTIONS } from "../replica/asked-world.ts";
+import { SimulatedClient } from "./simulated-client.ts";
 
 function world(seed: number, network: NetworkFaults, level?: number): World {
 	return booted(new World({ ...OPTIONS, seed, nodes: 5, network, level }));

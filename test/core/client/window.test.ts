@@ -1,11 +1,11 @@
 /** A client with several writes under way, against whole replicas (docs/internals/design.md#a-window-of-writes). */
 import assert from "node:assert/strict";
-import { WINDOW } from "../../../core/command";
-import { PROFILE_M } from "../../../core/limits";
-import { DONE, KEY_TOO_LARGE, OUTCOME_UNKNOWN } from "../../../core/reasons";
-import { CALM } from "../../../sim/options/links";
-import { ClientEnd } from "../../../sim/world/client-end";
-import { World } from "../../../sim/world/world";
+import { WINDOW } from "../../../core/command.ts";
+import { PROFILE_M } from "../../../core/limits.ts";
+import { DONE, KEY_TOO_LARGE, OUTCOME_UNKNOWN } from "../../../core/reasons.ts";
+import { CALM } from "../../../sim/options/links.ts";
+import { ClientEnd } from "../../../sim/world/client-end.ts";
+import { World } from "../../../sim/world/world.ts";
 
 function cluster(limits = PROFILE_M): World {
 	const network = { ...CALM, delayMsMin: 5, delayMsMax: 5 };

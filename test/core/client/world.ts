@@ -2,11 +2,11 @@
  * One client, a fake cluster, and a network in which the test controls every datagram; the test also moves the clock.
  */
 import { strict as assert } from "node:assert";
-import { Client } from "../../../core/client/client";
-import type { ClientLimits } from "../../../core/client/limits";
-import { DONE } from "../../../core/reasons";
-import { type Answer, answerOf } from "./answer";
-import { CLUSTER_HIGH, CLUSTER_LOW, FakeCluster, type Override } from "./fake-cluster";
+import { Client } from "../../../core/client/client.ts";
+import type { ClientLimits } from "../../../core/client/limits.ts";
+import { DONE } from "../../../core/reasons.ts";
+import { type Answer, answerOf } from "./answer.ts";
+import { CLUSTER_HIGH, CLUSTER_LOW, FakeCluster, type Override } from "./fake-cluster.ts";
 
 export const LIMITS: ClientLimits = Object.freeze({ members: 9, writes: 4, reads: 4, requestBytes: 640 });
 

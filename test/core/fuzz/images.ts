@@ -3,15 +3,15 @@
  * image or refuses it by name. A refused image stays unchanged. An opened image is read to its end, and opens again
  * with the same content.
  */
-import { crc32c } from "../../../core/bytes";
-import { openJournal } from "../../../core/journal/boot/open";
-import type { Journal } from "../../../core/journal/journal";
-import { ROTTEN } from "../../../core/journal/log-reader";
-import { READY } from "../../../core/journal/status";
-import type { MemoryFlash } from "../../../sim/flash/memory-flash";
-import { JournalLife, LIMITS } from "../journal/life";
-import type { Random } from "./mutation";
-import type { ShapeOutcome } from "./shape";
+import { crc32c } from "../../../core/bytes.ts";
+import { openJournal } from "../../../core/journal/boot/open.ts";
+import type { Journal } from "../../../core/journal/journal.ts";
+import { ROTTEN } from "../../../core/journal/log-reader.ts";
+import { READY } from "../../../core/journal/status.ts";
+import type { MemoryFlash } from "../../../sim/flash/memory-flash.ts";
+import { JournalLife, LIMITS } from "../journal/life.ts";
+import type { Random } from "./mutation.ts";
+import type { ShapeOutcome } from "./shape.ts";
 
 const LIVES = 12;
 

@@ -2,7 +2,7 @@
  * Nearly valid bytes. This file uses no test framework and nothing of Node.js, because XS also uses it to make the
  * frames of test/core/wire.
  */
-import { copy } from "../../../core/bytes";
+import { copy } from "../../../core/bytes.ts";
 
 const FIRST_STATE = 0x9e3779b9;
 

@@ -3,15 +3,15 @@
  * none and throw nothing. Its only answer is a ticket for a client, which is never longer than the question.
  */
 import assert from "node:assert/strict";
-import { compare, crc32c } from "../../../core/bytes";
-import { DATAGRAM_BYTES } from "../../../core/limits";
-import { TICKET } from "../../../core/secure/client-frames";
-import { ClientSeal } from "../../../core/secure/client-seal";
-import { clientKey } from "../../../core/secure/keys";
-import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
-import { CLUSTER_HIGH, CLUSTER_LOW, End, exchange, KEY_ID, plain, SECRET } from "../secure/sealed-ends";
-import { INSERTED_MAX, MUTATIONS_MAX, mutate, Random } from "./mutation";
-import type { ShapeOutcome } from "./shape";
+import { compare, crc32c } from "../../../core/bytes.ts";
+import { DATAGRAM_BYTES } from "../../../core/limits.ts";
+import { TICKET } from "../../../core/secure/client-frames.ts";
+import { ClientSeal } from "../../../core/secure/client-seal.ts";
+import { clientKey } from "../../../core/secure/keys.ts";
+import { NODE_CIPHER } from "../../../platform/node/drivers/cipher.ts";
+import { CLUSTER_HIGH, CLUSTER_LOW, End, exchange, KEY_ID, plain, SECRET } from "../secure/sealed-ends.ts";
+import { INSERTED_MAX, MUTATIONS_MAX, mutate, Random } from "./mutation.ts";
+import type { ShapeOutcome } from "./shape.ts";
 
 const TEXTS = ["a", "a heartbeat, as long as most", "an append of some entries ".repeat(4)];
 const CLIENT = 9;

@@ -3,8 +3,8 @@
  * its input, must ignore the bytes before and after the input, and must accept only the canonical encoding of what it
  * read.
  */
-import { compare, copy, crc32c, fill } from "../../../core/bytes";
-import { INSERTED_MAX, MUTATIONS_MAX, mutate, type Random } from "./mutation";
+import { compare, copy, crc32c, fill } from "../../../core/bytes.ts";
+import { INSERTED_MAX, MUTATIONS_MAX, mutate, type Random } from "./mutation.ts";
 
 /** Bytes before and after each input. */
 const MARGIN = 64;

@@ -1,5 +1,5 @@
 /** Everything that a decoder of the core reads, except whole datagrams. */
-import { readIntegers, writeIntegers } from "../../../core/bytes";
+import { readIntegers, writeIntegers } from "../../../core/bytes.ts";
 import {
 	CLOSE,
 	Command,
@@ -17,10 +17,10 @@ import {
 	VALUE_LENGTH,
 	VALUE_OFFSET,
 	WINDOW,
-} from "../../../core/command";
-import { Configuration } from "../../../core/configuration";
-import { ENTRY_COMMAND, ENTRY_CONFIGURATION, ENTRY_HEADER_BYTES, writeEntryHeader } from "../../../core/entry";
-import { DATAGRAM_BYTES, PROFILE_S } from "../../../core/limits";
+} from "../../../core/command.ts";
+import { Configuration } from "../../../core/configuration.ts";
+import { ENTRY_COMMAND, ENTRY_CONFIGURATION, ENTRY_HEADER_BYTES, writeEntryHeader } from "../../../core/entry.ts";
+import { DATAGRAM_BYTES, PROFILE_S } from "../../../core/limits.ts";
 import {
 	OPENING,
 	OPENING_BYTES,
@@ -29,18 +29,18 @@ import {
 	openingLow,
 	setOwner,
 	writeOpening,
-} from "../../../core/opening";
-import { Log, MALFORMED } from "../../../core/raft/data/log";
-import { Message } from "../../../core/raft/data/messages";
-import { HEADER_BYTES_MAX } from "../../../core/replica/snapshot/head";
-import { SnapshotReader } from "../../../core/replica/snapshot/reader";
-import { SnapshotWriter } from "../../../core/replica/snapshot/writer";
-import { ConfigurationCodec, configurationBytesMax } from "../../../core/wire/configuration";
-import { PAGE_END, PAGE_PAIR, PageReader } from "../../../core/wire/page";
-import { Machine, SMALL } from "../store/machine";
-import { PageWriter } from "../wire/page-writer";
-import type { Random } from "./mutation";
-import type { Shape } from "./shape";
+} from "../../../core/opening.ts";
+import { Log, MALFORMED } from "../../../core/raft/data/log.ts";
+import { Message } from "../../../core/raft/data/messages.ts";
+import { HEADER_BYTES_MAX } from "../../../core/replica/snapshot/head.ts";
+import { SnapshotReader } from "../../../core/replica/snapshot/reader.ts";
+import { SnapshotWriter } from "../../../core/replica/snapshot/writer.ts";
+import { ConfigurationCodec, configurationBytesMax } from "../../../core/wire/configuration.ts";
+import { PAGE_END, PAGE_PAIR, PageReader } from "../../../core/wire/page.ts";
+import { Machine, SMALL } from "../store/machine.ts";
+import { PageWriter } from "../wire/page-writer.ts";
+import type { Random } from "./mutation.ts";
+import type { Shape } from "./shape.ts";
 
 const MEMBERS = 7;
 

@@ -3,12 +3,12 @@
  * find.
  */
 import assert from "node:assert/strict";
-import { readIntegers } from "../../../core/bytes";
-import { cases } from "../../cases";
-import { Random } from "./mutation";
-import { decodeShapes, type Shape } from "./shape";
-import { commands, configurations, integers } from "./shapes";
-import { SEALED_TARGETS, TARGETS } from "./targets";
+import { readIntegers } from "../../../core/bytes.ts";
+import { cases } from "../../cases.ts";
+import { Random } from "./mutation.ts";
+import { decodeShapes, type Shape } from "./shape.ts";
+import { commands, configurations, integers } from "./shapes.ts";
+import { SEALED_TARGETS, TARGETS } from "./targets.ts";
 
 const INPUTS = cases(40_000);
 

@@ -1,10 +1,10 @@
 /** All fuzz targets, each with its share of the inputs. */
-import { receiveFrames } from "../wire/frames";
-import { openImages } from "./images";
-import { Random } from "./mutation";
-import { receiveForgeries } from "./sealed";
-import { decodeShapes, type Shape, type ShapeOutcome } from "./shape";
-import { commands, configurations, entries, integers, pages, snapshots } from "./shapes";
+import { receiveFrames } from "../wire/frames.ts";
+import { openImages } from "./images.ts";
+import { Random } from "./mutation.ts";
+import { receiveForgeries } from "./sealed.ts";
+import { decodeShapes, type Shape, type ShapeOutcome } from "./shape.ts";
+import { commands, configurations, entries, integers, pages, snapshots } from "./shapes.ts";
 
 export interface Target {
 	readonly name: string;

@@ -9,11 +9,11 @@
  * operation 3 of the boot, which changed some of its bits.
  */
 import assert from "node:assert/strict";
-import { PowerCut } from "../../../sim/flash/memory-flash";
-import type { SimulatedFlash, TornFault } from "../../../sim/flash/simulated-flash";
-import { Random } from "../../../sim/random";
-import { type Model, opened, same } from "./model";
-import { goOn, judge, live, type Operation, WatchedFlash } from "./steps";
+import { PowerCut } from "../../../sim/flash/memory-flash.ts";
+import type { SimulatedFlash, TornFault } from "../../../sim/flash/simulated-flash.ts";
+import { Random } from "../../../sim/random.ts";
+import { type Model, opened, same } from "./model.ts";
+import { goOn, judge, live, type Operation, WatchedFlash } from "./steps.ts";
 
 /** Steps of a life: the ring goes round several times. */
 const STEPS = 80;

@@ -1,7 +1,7 @@
 /** A journal on a disk, whose blocks are written as a whole or not at all (docs/internals/design.md#records). */
 import assert from "node:assert/strict";
-import { PowerCut } from "../../../sim/flash/memory-flash";
-import { append, entry, formatted, opened } from "./model";
+import { PowerCut } from "../../../sim/flash/memory-flash.ts";
+import { append, entry, formatted, opened } from "./model.ts";
 
 const BLOCK = 256;
 const ENTRIES = 24;

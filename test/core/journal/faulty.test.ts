@@ -3,13 +3,13 @@
  * byte, and keeps repairs across boots, snapshots, truncations and power cuts.
  */
 import assert from "node:assert/strict";
-import type { Journal } from "../../../core/journal/journal";
-import { RECORD_HEADER_BYTES } from "../../../core/journal/medium/layout";
-import { RECORD_PACKED } from "../../../core/journal/medium/record";
-import { recordsOf } from "../../../sim/faults/rot-strikes";
-import { type MemoryFlash, PowerCut } from "../../../sim/flash/memory-flash";
-import { Random } from "../../../sim/random";
-import { append, entry, formatted, Model, opened, RESERVE_BYTES, same, stream, writeSnapshot } from "./model";
+import type { Journal } from "../../../core/journal/journal.ts";
+import { RECORD_HEADER_BYTES } from "../../../core/journal/medium/layout.ts";
+import { RECORD_PACKED } from "../../../core/journal/medium/record.ts";
+import { recordsOf } from "../../../sim/faults/rot-strikes.ts";
+import { type MemoryFlash, PowerCut } from "../../../sim/flash/memory-flash.ts";
+import { Random } from "../../../sim/random.ts";
+import { append, entry, formatted, Model, opened, RESERVE_BYTES, same, stream, writeSnapshot } from "./model.ts";
 
 /** Changes one byte of a record that is whole. @returns false if there is none */
 function rot(journal: Journal, flash: MemoryFlash, random: Random): boolean {

@@ -1,16 +1,16 @@
 /** Faults of docs/internals/flash-faults.md in which a flash loses or invents content, each with its outcome. */
 import assert from "node:assert/strict";
-import { crc32c } from "../../../core/bytes";
-import { format } from "../../../core/journal/boot/format";
-import { openJournal } from "../../../core/journal/boot/open";
-import type { Journal } from "../../../core/journal/journal";
-import { planLayout, RECORD_HEADER_BYTES, SECTOR_HEADER_BYTES } from "../../../core/journal/medium/layout";
-import { changeSecrets, readSecrets, SECRET_BYTES } from "../../../core/journal/secret";
-import { statusName } from "../../../core/journal/status";
-import { type FlashRecord, recordsOf } from "../../../sim/faults/rot-strikes";
-import { type MemoryFlash, PowerCut } from "../../../sim/flash/memory-flash";
-import { SimulatedFlash } from "../../../sim/flash/simulated-flash";
-import { Random } from "../../../sim/random";
+import { crc32c } from "../../../core/bytes.ts";
+import { format } from "../../../core/journal/boot/format.ts";
+import { openJournal } from "../../../core/journal/boot/open.ts";
+import type { Journal } from "../../../core/journal/journal.ts";
+import { planLayout, RECORD_HEADER_BYTES, SECTOR_HEADER_BYTES } from "../../../core/journal/medium/layout.ts";
+import { changeSecrets, readSecrets, SECRET_BYTES } from "../../../core/journal/secret.ts";
+import { statusName } from "../../../core/journal/status.ts";
+import { type FlashRecord, recordsOf } from "../../../sim/faults/rot-strikes.ts";
+import { type MemoryFlash, PowerCut } from "../../../sim/flash/memory-flash.ts";
+import { SimulatedFlash } from "../../../sim/flash/simulated-flash.ts";
+import { Random } from "../../../sim/random.ts";
 import {
 	append,
 	entry,
@@ -28,8 +28,8 @@ import {
 	stream,
 	trySnapshot,
 	writeSnapshot,
-} from "./model";
-import { statusOn } from "./ready";
+} from "./model.ts";
+import { statusOn } from "./ready.ts";
 
 const ENTRIES = 20;
 

@@ -1,18 +1,18 @@
 /** Faults of docs/internals/flash-faults.md that a power cut causes, each with its outcome. `npm run check -- power-cuts` mixes them all. */
 import assert from "node:assert/strict";
-import { planLayout, SNAPSHOT_HEADER_BYTES } from "../../../core/journal/medium/layout";
+import { planLayout, SNAPSHOT_HEADER_BYTES } from "../../../core/journal/medium/layout.ts";
 import {
 	RECORD_ENTRIES,
 	RECORD_MAGIC,
 	RECORD_RESTART,
 	RECORD_TRUNCATION,
 	TRAILER_MAGIC,
-} from "../../../core/journal/medium/record";
-import { SimulatedFlash } from "../../../sim/flash/simulated-flash";
-import { Random } from "../../../sim/random";
-import { CUTS, type Cut, cutAt, interrupt } from "./cuts";
-import { append, entry, formatted, LIMITS, type Model, opened } from "./model";
-import { judge, live, type Operation } from "./steps";
+} from "../../../core/journal/medium/record.ts";
+import { SimulatedFlash } from "../../../sim/flash/simulated-flash.ts";
+import { Random } from "../../../sim/random.ts";
+import { CUTS, type Cut, cutAt, interrupt } from "./cuts.ts";
+import { append, entry, formatted, LIMITS, type Model, opened } from "./model.ts";
+import { judge, live, type Operation } from "./steps.ts";
 
 const STEPS = 120;
 

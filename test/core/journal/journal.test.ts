@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import * as fc from "fast-check";
-import { entryLength, entryTerm } from "../../../core/entry";
-import { format } from "../../../core/journal/boot/format";
-import { planLayout, snapshotBytesMax } from "../../../core/journal/medium/layout";
-import { PROFILE_M } from "../../../core/limits";
-import { MemoryFlash } from "../../../sim/flash/memory-flash";
-import { cases } from "../../cases";
-import { DIGEST_OF_LIFE, JournalLife } from "./life";
+import { entryLength, entryTerm } from "../../../core/entry.ts";
+import { format } from "../../../core/journal/boot/format.ts";
+import { planLayout, snapshotBytesMax } from "../../../core/journal/medium/layout.ts";
+import { PROFILE_M } from "../../../core/limits.ts";
+import { MemoryFlash } from "../../../sim/flash/memory-flash.ts";
+import { cases } from "../../cases.ts";
+import { DIGEST_OF_LIFE, JournalLife } from "./life.ts";
 import {
 	append,
 	entry,
@@ -25,8 +25,8 @@ import {
 	same,
 	stream,
 	writeSnapshot,
-} from "./model";
-import { readyJournal, statusOn } from "./ready";
+} from "./model.ts";
+import { readyJournal, statusOn } from "./ready.ts";
 
 describe("journal", () => {
 	it("reports UNFORMATTED for blank flash, and writes nothing", () => {

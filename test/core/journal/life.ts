@@ -3,13 +3,13 @@
  * states, snapshots, restarts. Its digest covers the image, so every byte that the journal writes is the same on both
  * engines.
  */
-import { crc32c } from "../../../core/bytes";
-import { ENTRY_COMMAND, ENTRY_HEADER_BYTES, writeEntryHeader } from "../../../core/entry";
-import { format } from "../../../core/journal/boot/format";
-import { openJournal } from "../../../core/journal/boot/open";
-import type { Journal } from "../../../core/journal/journal";
-import { type Limits, PROFILE_S } from "../../../core/limits";
-import { MemoryFlash } from "../../../sim/flash/memory-flash";
+import { crc32c } from "../../../core/bytes.ts";
+import { ENTRY_COMMAND, ENTRY_HEADER_BYTES, writeEntryHeader } from "../../../core/entry.ts";
+import { format } from "../../../core/journal/boot/format.ts";
+import { openJournal } from "../../../core/journal/boot/open.ts";
+import type { Journal } from "../../../core/journal/journal.ts";
+import { type Limits, PROFILE_S } from "../../../core/limits.ts";
+import { MemoryFlash } from "../../../sim/flash/memory-flash.ts";
 
 export const LIMITS: Limits = {
 	...PROFILE_S,

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { append, entry, formatted, joined, opened, readLog, same, stream, writeSnapshot } from "./model";
+import { append, entry, formatted, joined, opened, readLog, same, stream, writeSnapshot } from "./model.ts";
 
 describe("reading the log on flash", () => {
 	// Seed 162 of the simulator: the reader's sector was freed and used again. The reader then took the start of the

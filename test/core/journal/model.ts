@@ -7,14 +7,14 @@ import {
 	entryTerm,
 	entryType,
 	writeEntryHeader,
-} from "../../../core/entry";
-import { format } from "../../../core/journal/boot/format";
-import type { Identity } from "../../../core/journal/identity";
-import type { Journal } from "../../../core/journal/journal";
-import type { Flash } from "../../../core/ports";
-import { MemoryFlash } from "../../../sim/flash/memory-flash";
-import { LIMITS } from "./life";
-import { readyJournal } from "./ready";
+} from "../../../core/entry.ts";
+import { format } from "../../../core/journal/boot/format.ts";
+import type { Identity } from "../../../core/journal/identity.ts";
+import type { Journal } from "../../../core/journal/journal.ts";
+import type { Flash } from "../../../core/ports.ts";
+import { MemoryFlash } from "../../../sim/flash/memory-flash.ts";
+import { LIMITS } from "./life.ts";
+import { readyJournal } from "./ready.ts";
 
 export { LIMITS };
 

@@ -3,15 +3,15 @@
  * room for an entry as long as the entries themselves fit. The lives of cuts.ts cut each operation of a packing.
  */
 import assert from "node:assert/strict";
-import { beginPacking } from "../../../core/journal/boot/packing";
-import type { Journal } from "../../../core/journal/journal";
-import { planLayout, RECORD_HEADER_BYTES, SECTOR_HEADER_BYTES } from "../../../core/journal/medium/layout";
-import { atOnce } from "../../../core/slices";
-import { recordsOf } from "../../../sim/faults/rot-strikes";
-import { PowerCut } from "../../../sim/flash/memory-flash";
-import { SimulatedFlash } from "../../../sim/flash/simulated-flash";
-import { Random } from "../../../sim/random";
-import { append, entry, formatted, LIMITS, Model, opened, SECTOR } from "./model";
+import { beginPacking } from "../../../core/journal/boot/packing.ts";
+import type { Journal } from "../../../core/journal/journal.ts";
+import { planLayout, RECORD_HEADER_BYTES, SECTOR_HEADER_BYTES } from "../../../core/journal/medium/layout.ts";
+import { atOnce } from "../../../core/slices.ts";
+import { recordsOf } from "../../../sim/faults/rot-strikes.ts";
+import { PowerCut } from "../../../sim/flash/memory-flash.ts";
+import { SimulatedFlash } from "../../../sim/flash/simulated-flash.ts";
+import { Random } from "../../../sim/random.ts";
+import { append, entry, formatted, LIMITS, Model, opened, SECTOR } from "./model.ts";
 
 /** Appends an entry, sometimes in place of the last ones, as a new leader does. */
 function write(journal: Journal, model: Model, random: Random, payloadMax: number): void {

@@ -1,14 +1,14 @@
 /** The power fails at every program and erase, and the journal keeps its promises (cuts.ts). */
 import assert from "node:assert/strict";
-import { format } from "../../../core/journal/boot/format";
-import { openJournal } from "../../../core/journal/boot/open";
-import { READY, statusName } from "../../../core/journal/status";
-import { SimulatedFlash } from "../../../sim/flash/simulated-flash";
-import { Random } from "../../../sim/random";
-import { cases, IS_QUICK } from "../../cases";
-import { CUTS, CutFailure, CutSums, caseNamed, cutAt, cutLife, nameOf } from "./cuts";
-import { FIRST_STREAM, formatted, IDENTITY, LIMITS, Model, opened, SECTOR, SECTORS } from "./model";
-import { readyJournal } from "./ready";
+import { format } from "../../../core/journal/boot/format.ts";
+import { openJournal } from "../../../core/journal/boot/open.ts";
+import { READY, statusName } from "../../../core/journal/status.ts";
+import { SimulatedFlash } from "../../../sim/flash/simulated-flash.ts";
+import { Random } from "../../../sim/random.ts";
+import { cases, IS_QUICK } from "../../cases.ts";
+import { CUTS, CutFailure, CutSums, caseNamed, cutAt, cutLife, nameOf } from "./cuts.ts";
+import { FIRST_STREAM, formatted, IDENTITY, LIMITS, Model, opened, SECTOR, SECTORS } from "./model.ts";
+import { readyJournal } from "./ready.ts";
 
 /** `npm run check -- power-cuts` runs more. */
 const CASES = cases(100_000);

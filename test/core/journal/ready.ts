@@ -1,11 +1,11 @@
 /** Opens journals for tests. */
 import assert from "node:assert/strict";
-import { openJournal } from "../../../core/journal/boot/open";
-import type { Identity } from "../../../core/journal/identity";
-import type { Journal } from "../../../core/journal/journal";
-import { READY, statusName } from "../../../core/journal/status";
-import type { Limits } from "../../../core/limits";
-import type { Flash } from "../../../core/ports";
+import { openJournal } from "../../../core/journal/boot/open.ts";
+import type { Identity } from "../../../core/journal/identity.ts";
+import type { Journal } from "../../../core/journal/journal.ts";
+import { READY, statusName } from "../../../core/journal/status.ts";
+import type { Limits } from "../../../core/limits.ts";
+import type { Flash } from "../../../core/ports.ts";
 
 /** Opens the journal on a flash. @returns `READY`, or the name of the reason why it does not open */
 export function statusOn(flash: Flash, limits: Limits, expected: Identity | null = null): string {

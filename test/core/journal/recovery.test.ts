@@ -3,15 +3,15 @@
  * reason and changes nothing.
  */
 import assert from "node:assert/strict";
-import { crc32c } from "../../../core/bytes";
-import { entryTerm } from "../../../core/entry";
-import { format } from "../../../core/journal/boot/format";
-import { identitySeed } from "../../../core/journal/identity";
-import type { Journal } from "../../../core/journal/journal";
-import { FORMAT_MOVED, planLayout } from "../../../core/journal/medium/layout";
-import { sectorSeed } from "../../../core/journal/medium/sector";
-import { recordsOf } from "../../../sim/faults/rot-strikes";
-import { MemoryFlash } from "../../../sim/flash/memory-flash";
+import { crc32c } from "../../../core/bytes.ts";
+import { entryTerm } from "../../../core/entry.ts";
+import { format } from "../../../core/journal/boot/format.ts";
+import { identitySeed } from "../../../core/journal/identity.ts";
+import type { Journal } from "../../../core/journal/journal.ts";
+import { FORMAT_MOVED, planLayout } from "../../../core/journal/medium/layout.ts";
+import { sectorSeed } from "../../../core/journal/medium/sector.ts";
+import { recordsOf } from "../../../sim/faults/rot-strikes.ts";
+import { MemoryFlash } from "../../../sim/flash/memory-flash.ts";
 import {
 	append,
 	entry,
@@ -28,8 +28,8 @@ import {
 	same,
 	stream,
 	writeSnapshot,
-} from "./model";
-import { statusOn } from "./ready";
+} from "./model.ts";
+import { statusOn } from "./ready.ts";
 
 const LAYOUT = planLayout(new MemoryFlash(SECTORS * SECTOR, SECTOR), LIMITS);
 const HARD_STATE_A = LAYOUT.hardStateA * SECTOR;

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import { salvageJournal } from "../../../core/journal/boot/salvage";
-import { planLayout } from "../../../core/journal/medium/layout";
-import { SNAPSHOT_DAMAGED } from "../../../core/journal/status";
-import { recordsOf } from "../../../sim/faults/rot-strikes";
-import { append, entry, formatted, joined, LIMITS, opened, SECTOR, same, stream, writeSnapshot } from "./model";
+import { salvageJournal } from "../../../core/journal/boot/salvage.ts";
+import { planLayout } from "../../../core/journal/medium/layout.ts";
+import { SNAPSHOT_DAMAGED } from "../../../core/journal/status.ts";
+import { recordsOf } from "../../../sim/faults/rot-strikes.ts";
+import { append, entry, formatted, joined, LIMITS, opened, SECTOR, same, stream, writeSnapshot } from "./model.ts";
 
 const ENTRIES = 24;
 const SNAPSHOT = 7;

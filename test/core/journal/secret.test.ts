@@ -1,18 +1,18 @@
 /** The records of the cluster's keys never run out, and no power cut brings back an earlier key. */
 import assert from "node:assert/strict";
-import { crc32c } from "../../../core/bytes";
-import { openJournal } from "../../../core/journal/boot/open";
-import { completeFormat, isOldImage, noteOldImage } from "../../../core/journal/boot/remains";
-import { Medium } from "../../../core/journal/medium/medium";
-import { changeSecrets, readSecrets, SECRET_PLACE, type Secrets, settleSecrets } from "../../../core/journal/secret";
-import { SUPERBLOCK_DAMAGED, statusName } from "../../../core/journal/status";
-import { RETURNED } from "../../../core/journal/superblock";
-import { PROFILE_S } from "../../../core/limits";
-import { formatNode, joiningConfiguration } from "../../../core/replica/format";
-import { PowerCut } from "../../../sim/flash/memory-flash";
-import { cutsErase, SimulatedFlash, TORN_FAULTS, type TornFault } from "../../../sim/flash/simulated-flash";
-import { Random } from "../../../sim/random";
-import { cases, IS_QUICK } from "../../cases";
+import { crc32c } from "../../../core/bytes.ts";
+import { openJournal } from "../../../core/journal/boot/open.ts";
+import { completeFormat, isOldImage, noteOldImage } from "../../../core/journal/boot/remains.ts";
+import { Medium } from "../../../core/journal/medium/medium.ts";
+import { changeSecrets, readSecrets, SECRET_PLACE, type Secrets, settleSecrets } from "../../../core/journal/secret.ts";
+import { SUPERBLOCK_DAMAGED, statusName } from "../../../core/journal/status.ts";
+import { RETURNED } from "../../../core/journal/superblock.ts";
+import { PROFILE_S } from "../../../core/limits.ts";
+import { formatNode, joiningConfiguration } from "../../../core/replica/format.ts";
+import { PowerCut } from "../../../sim/flash/memory-flash.ts";
+import { cutsErase, SimulatedFlash, TORN_FAULTS, type TornFault } from "../../../sim/flash/simulated-flash.ts";
+import { Random } from "../../../sim/random.ts";
+import { cases, IS_QUICK } from "../../cases.ts";
 
 const SECTOR = 4096;
 const RECORD = 80;

@@ -1,11 +1,26 @@
 /** A boot reads the log from its snapshot on. It keeps the sectors of the older snapshot, and the scrubber reads them. */
 import assert from "node:assert/strict";
-import { ENTRY_COMMAND, writeEntryHeader } from "../../../core/entry";
-import { format } from "../../../core/journal/boot/format";
-import { RECORD_HEADER_BYTES, SECTOR_HEADER_BYTES, SNAPSHOT_HEADER_BYTES } from "../../../core/journal/medium/layout";
-import { SNAPSHOT_NEEDED, WHOLE } from "../../../core/journal/scrubber";
-import { MemoryFlash } from "../../../sim/flash/memory-flash";
-import { append, entry, FIRST_STREAM, IDENTITY, LIMITS, Model, opened, SECTOR, stream, writeSnapshot } from "./model";
+import { ENTRY_COMMAND, writeEntryHeader } from "../../../core/entry.ts";
+import { format } from "../../../core/journal/boot/format.ts";
+import {
+	RECORD_HEADER_BYTES,
+	SECTOR_HEADER_BYTES,
+	SNAPSHOT_HEADER_BYTES,
+} from "../../../core/journal/medium/layout.ts";
+import { SNAPSHOT_NEEDED, WHOLE } from "../../../core/journal/scrubber.ts";
+import { MemoryFlash } from "../../../sim/flash/memory-flash.ts";
+import {
+	append,
+	entry,
+	FIRST_STREAM,
+	IDENTITY,
+	LIMITS,
+	Model,
+	opened,
+	SECTOR,
+	stream,
+	writeSnapshot,
+} from "./model.ts";
 
 const EVERY = 100;
 

@@ -1,13 +1,13 @@
 /** Snapshot slots move through the ring, and the journal keeps its promises. `npm run check -- power-cuts` cuts each operation. */
 import assert from "node:assert/strict";
-import { format } from "../../../core/journal/boot/format";
-import { openJournal } from "../../../core/journal/boot/open";
-import { salvageJournal } from "../../../core/journal/boot/salvage";
-import type { Journal } from "../../../core/journal/journal";
-import { gapEnd, movesMax } from "../../../core/journal/slot-moves";
-import { isForgetful } from "../../../core/journal/status";
-import { SimulatedFlash } from "../../../sim/flash/simulated-flash";
-import { Random } from "../../../sim/random";
+import { format } from "../../../core/journal/boot/format.ts";
+import { openJournal } from "../../../core/journal/boot/open.ts";
+import { salvageJournal } from "../../../core/journal/boot/salvage.ts";
+import type { Journal } from "../../../core/journal/journal.ts";
+import { gapEnd, movesMax } from "../../../core/journal/slot-moves.ts";
+import { isForgetful } from "../../../core/journal/status.ts";
+import { SimulatedFlash } from "../../../sim/flash/simulated-flash.ts";
+import { Random } from "../../../sim/random.ts";
 import {
 	append,
 	entry,
@@ -20,7 +20,7 @@ import {
 	SECTOR,
 	stream,
 	trySnapshot,
-} from "./model";
+} from "./model.ts";
 
 /** A ring of 20 sectors: six windows, and two more sectors. */
 const SECTORS = 6 + 20 + 6 + 2;

@@ -1,12 +1,12 @@
 /** The life of a journal, step by step, and what its flash may hold at each moment: for tests that cut the power. */
 import assert from "node:assert/strict";
-import { format } from "../../../core/journal/boot/format";
-import type { Journal } from "../../../core/journal/journal";
-import { sectorRoomBytes } from "../../../core/journal/medium/layout";
-import type { MemoryFlash } from "../../../sim/flash/memory-flash";
-import { SimulatedFlash } from "../../../sim/flash/simulated-flash";
-import { Random } from "../../../sim/random";
-import { append, entry, FIRST_STREAM, IDENTITY, LIMITS, Model, opened, stream, writeSnapshot } from "./model";
+import { format } from "../../../core/journal/boot/format.ts";
+import type { Journal } from "../../../core/journal/journal.ts";
+import { sectorRoomBytes } from "../../../core/journal/medium/layout.ts";
+import type { MemoryFlash } from "../../../sim/flash/memory-flash.ts";
+import { SimulatedFlash } from "../../../sim/flash/simulated-flash.ts";
+import { Random } from "../../../sim/random.ts";
+import { append, entry, FIRST_STREAM, IDENTITY, LIMITS, Model, opened, stream, writeSnapshot } from "./model.ts";
 
 /** The longest entry, with its header. */
 const ENTRY_BYTES = 208;

@@ -4,16 +4,16 @@
  * journal programs no sector whose erase was interrupted.
  */
 import assert from "node:assert/strict";
-import { type Layout, planLayout } from "../../../core/journal/medium/layout";
-import { REGION_HARD_STATE, REGION_LOG } from "../../../core/journal/medium/medium";
-import { SUPERBLOCK_BYTES } from "../../../core/journal/superblock";
-import { type MemoryFlash, PowerCut } from "../../../sim/flash/memory-flash";
-import { SimulatedFlash } from "../../../sim/flash/simulated-flash";
-import { Random } from "../../../sim/random";
-import { type Cut, cutAt } from "./cuts";
-import { append, entry, FIRST_STREAM, formatted, LIMITS, opened } from "./model";
-import { statusOn } from "./ready";
-import { live } from "./steps";
+import { type Layout, planLayout } from "../../../core/journal/medium/layout.ts";
+import { REGION_HARD_STATE, REGION_LOG } from "../../../core/journal/medium/medium.ts";
+import { SUPERBLOCK_BYTES } from "../../../core/journal/superblock.ts";
+import { type MemoryFlash, PowerCut } from "../../../sim/flash/memory-flash.ts";
+import { SimulatedFlash } from "../../../sim/flash/simulated-flash.ts";
+import { Random } from "../../../sim/random.ts";
+import { type Cut, cutAt } from "./cuts.ts";
+import { append, entry, FIRST_STREAM, formatted, LIMITS, opened } from "./model.ts";
+import { statusOn } from "./ready.ts";
+import { live } from "./steps.ts";
 
 describe("journal on unsettled cells", () => {
 	it("erases a sector again before it programs it, if a power cut interrupted its erase and it reads as blank", () => {

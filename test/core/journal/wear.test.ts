@@ -1,11 +1,11 @@
 /** How long the flash lasts, as a node reports it. */
 import assert from "node:assert/strict";
-import { ERASES_MAX, eraseCycles, flashDays } from "../../../core/journal/wear";
-import { PROFILE_M } from "../../../core/limits";
-import { STATUS_FLASH_DAYS } from "../../../core/wire/status";
-import { countYears, WEAR_LOADS, WearingNode } from "../../../sim/bench/wear";
-import { followerOf, statusOf } from "../replica/asked-world";
-import { Compared, memberOf } from "../replica/compared";
+import { ERASES_MAX, eraseCycles, flashDays } from "../../../core/journal/wear.ts";
+import { PROFILE_M } from "../../../core/limits.ts";
+import { STATUS_FLASH_DAYS } from "../../../core/wire/status.ts";
+import { countYears, WEAR_LOADS, WearingNode } from "../../../sim/bench/wear.ts";
+import { followerOf, statusOf } from "../replica/asked-world.ts";
+import { Compared, memberOf } from "../replica/compared.ts";
 
 const HOUR_MS = 3_600_000;
 

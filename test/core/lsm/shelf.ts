@@ -1,10 +1,10 @@
 /** A tree on a flash in memory, with a Map as its naive twin. */
 import assert from "node:assert/strict";
-import { type Limits, PROFILE_S } from "../../../core/limits";
-import { type Cursor, RECORD_HEAD_BYTES_MAX } from "../../../core/lsm/cursor";
-import { PRESENT } from "../../../core/lsm/runs";
-import { Tree } from "../../../core/lsm/tree";
-import { SimulatedFlash } from "../../../sim/flash/simulated-flash";
+import { type Limits, PROFILE_S } from "../../../core/limits.ts";
+import { type Cursor, RECORD_HEAD_BYTES_MAX } from "../../../core/lsm/cursor.ts";
+import { PRESENT } from "../../../core/lsm/runs.ts";
+import { Tree } from "../../../core/lsm/tree.ts";
+import { SimulatedFlash } from "../../../sim/flash/simulated-flash.ts";
 
 export const SECTOR_BYTES = 1024;
 export const LIMITS: Limits = Object.freeze({

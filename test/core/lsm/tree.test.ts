@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
-import { manifestBytesMax, openRuns, readManifest, writeManifest } from "../../../core/lsm/manifest";
-import { LAST_LEVEL, PRESENT, RUNS_MAX, SNAPSHOTS } from "../../../core/lsm/runs";
-import { FLASH_WORN_TEXT } from "../../../core/ports";
-import { WORK_BLOCK, WORK_RECORD } from "../../../core/work";
-import { measureFilter } from "../../../sim/bench/filter";
-import { SimulatedFlash } from "../../../sim/flash/simulated-flash";
-import { Random } from "../../../sim/random";
-import { LIMITS, SECTOR_BYTES, Shelf } from "./shelf";
+import { manifestBytesMax, openRuns, readManifest, writeManifest } from "../../../core/lsm/manifest.ts";
+import { LAST_LEVEL, PRESENT, RUNS_MAX, SNAPSHOTS } from "../../../core/lsm/runs.ts";
+import { FLASH_WORN_TEXT } from "../../../core/ports.ts";
+import { WORK_BLOCK, WORK_RECORD } from "../../../core/work.ts";
+import { measureFilter } from "../../../sim/bench/filter.ts";
+import { SimulatedFlash } from "../../../sim/flash/simulated-flash.ts";
+import { Random } from "../../../sim/random.ts";
+import { LIMITS, SECTOR_BYTES, Shelf } from "./shelf.ts";
 
 const KEYS = 700;
 const SHAPES: { readonly [title: string]: (number: number) => string } = {

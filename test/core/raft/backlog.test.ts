@@ -1,7 +1,7 @@
 /** A follower that applies slowly. test/core/replica/catch-up.test.ts has whole nodes. */
 import assert from "node:assert/strict";
-import { DONE } from "../../../core/reasons";
-import { World } from "./world";
+import { DONE } from "../../../core/reasons.ts";
+import { World } from "./world.ts";
 
 const COMMANDS = 40;
 const COMMAND_BYTES = 200;

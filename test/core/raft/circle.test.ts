@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { Circle, DIGEST_OF_RUN } from "./circle";
+import { Circle, DIGEST_OF_RUN } from "./circle.ts";
 
 describe("five bare nodes", () => {
 	it("exchange the same messages on V8 as on XS (test/xs/raft.xs.ts)", () => {

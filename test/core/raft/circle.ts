@@ -1,9 +1,9 @@
 /** The five bare nodes of the benchmark, with reads, timers and a digest of their messages. They run on V8 and on XS. */
-import { assert } from "../../../core/assert";
-import { crc32c } from "../../../core/bytes";
-import type { Message } from "../../../core/raft/data/messages";
-import { DONE } from "../../../core/reasons";
-import { ConsensusCluster } from "../../../sim/bench/consensus";
+import { assert } from "../../../core/assert.ts";
+import { crc32c } from "../../../core/bytes.ts";
+import type { Message } from "../../../core/raft/data/messages.ts";
+import { DONE } from "../../../core/reasons.ts";
+import { ConsensusCluster } from "../../../sim/bench/consensus.ts";
 
 const COMMAND_BYTES = 16;
 /** Later columns may still hold an earlier message. */

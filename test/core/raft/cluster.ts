@@ -12,7 +12,7 @@ import {
 	ROLE_VOTER,
 	ROLE_WITNESS,
 	ROLE_WITNESS_LEARNER,
-} from "../../../core/configuration";
+} from "../../../core/configuration.ts";
 import {
 	ENTRY_COMMAND,
 	ENTRY_CONFIGURATION,
@@ -20,8 +20,8 @@ import {
 	entryLength,
 	entryTerm,
 	entryType,
-} from "../../../core/entry";
-import { type Limits, PROFILE_S } from "../../../core/limits";
+} from "../../../core/entry.ts";
+import { type Limits, PROFILE_S } from "../../../core/limits.ts";
 import {
 	APPEND_LAST_INDEX,
 	APPEND_PREVIOUS_INDEX,
@@ -30,28 +30,28 @@ import {
 	Message,
 	SNAPSHOT_OFFSET,
 	SNAPSHOT_REQUEST,
-} from "../../../core/raft/data/messages";
-import { NO_SEND } from "../../../core/raft/data/outbox";
-import { WITNESS_PEER } from "../../../core/raft/data/peer-slots";
-import { NO_CALL } from "../../../core/raft/data/proposals";
-import { LEADER } from "../../../core/raft/data/role";
-import { moveEffects } from "../../../core/raft/effects";
-import { Raft } from "../../../core/raft/raft";
+} from "../../../core/raft/data/messages.ts";
+import { NO_SEND } from "../../../core/raft/data/outbox.ts";
+import { WITNESS_PEER } from "../../../core/raft/data/peer-slots.ts";
+import { NO_CALL } from "../../../core/raft/data/proposals.ts";
+import { LEADER } from "../../../core/raft/data/role.ts";
+import { moveEffects } from "../../../core/raft/effects.ts";
+import { Raft } from "../../../core/raft/raft.ts";
 import {
 	recoverConfiguration,
 	recoverEntry,
 	recoverHardState,
 	recoverLog,
 	recoverSnapshot,
-} from "../../../core/raft/recovery";
-import { changeConfiguration } from "../../../core/raft/rules/change";
-import { admitUnknownPeer } from "../../../core/raft/rules/peers";
-import { DONE } from "../../../core/reasons";
-import { ENCODING } from "./encoding";
-import { Invariants } from "./invariants";
-import { type Entry, entryText, hashOf, Member, NEW_ENTRY, nameWithheld, stateOf } from "./member";
-import type { Packet, Watcher } from "./watcher";
-import { WITHHELD, withheldEntries, withheldState } from "./withheld";
+} from "../../../core/raft/recovery.ts";
+import { changeConfiguration } from "../../../core/raft/rules/change.ts";
+import { admitUnknownPeer } from "../../../core/raft/rules/peers.ts";
+import { DONE } from "../../../core/reasons.ts";
+import { ENCODING } from "./encoding.ts";
+import { Invariants } from "./invariants.ts";
+import { type Entry, entryText, hashOf, Member, NEW_ENTRY, nameWithheld, stateOf } from "./member.ts";
+import type { Packet, Watcher } from "./watcher.ts";
+import { WITHHELD, withheldEntries, withheldState } from "./withheld.ts";
 
 /** Called if a call succeeds, with the log index of its answer. */
 type OnDone = (index: number) => void;

@@ -11,9 +11,9 @@ import {
 	ROLE_VOTER,
 	ROLE_WITNESS,
 	ROLE_WITNESS_LEARNER,
-} from "../../../core/configuration";
-import { HIGHEST_LEVEL } from "../../../core/level";
-import { ENCODING } from "./encoding";
+} from "../../../core/configuration.ts";
+import { HIGHEST_LEVEL } from "../../../core/level.ts";
+import { ENCODING } from "./encoding.ts";
 
 /** More members than any test has. */
 const PLACES = 20;

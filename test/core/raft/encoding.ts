@@ -1,4 +1,4 @@
 /** The production encoding of configurations, for nodes that run without a replica. */
-import { ConfigurationCodec } from "../../../core/wire/configuration";
+import { ConfigurationCodec } from "../../../core/wire/configuration.ts";
 
 export const ENCODING = new ConfigurationCodec();

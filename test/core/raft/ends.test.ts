@@ -4,15 +4,15 @@
  * leader and commits within ten times the longest election timeout.
  */
 import assert from "node:assert/strict";
-import { ENTRY_CONFIGURATION } from "../../../core/entry";
-import { COUNTER_FAR, COUNTER_NONSENSE } from "../../../core/raft/data/counters";
-import * as messages from "../../../core/raft/data/messages";
-import { LEADER } from "../../../core/raft/data/role";
-import { DONE } from "../../../core/reasons";
-import { LAYOUTS } from "../../../core/wire/schema";
-import { entryOf } from "./forged";
-import type { Member } from "./member";
-import { World } from "./world";
+import { ENTRY_CONFIGURATION } from "../../../core/entry.ts";
+import { COUNTER_FAR, COUNTER_NONSENSE } from "../../../core/raft/data/counters.ts";
+import * as messages from "../../../core/raft/data/messages.ts";
+import { LEADER } from "../../../core/raft/data/role.ts";
+import { DONE } from "../../../core/reasons.ts";
+import { LAYOUTS } from "../../../core/wire/schema.ts";
+import { entryOf } from "./forged.ts";
+import type { Member } from "./member.ts";
+import { World } from "./world.ts";
 
 const KINDS = Object.entries(LAYOUTS)
 	.map(([kind, { bits }]) => ({ kind: Number(kind), bits }))

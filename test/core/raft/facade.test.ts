@@ -5,8 +5,8 @@
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { join, relative } from "node:path";
-import { withProject } from "../../release/surface/modules";
-import { Trespasses } from "./trespasses";
+import { withProject } from "../../release/surface/modules.ts";
+import { Trespasses } from "./trespasses.ts";
 
 const ROOT = join(import.meta.dirname, "../../..");
 const EXAMPLES = join(ROOT, "test/core/raft/trespasser.ts");

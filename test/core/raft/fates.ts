@@ -2,8 +2,8 @@
  * What the network of a scenario does with datagrams: the rules of a scenario, and the datagrams that they hold back.
  */
 import assert from "node:assert/strict";
-import type { Packet } from "./watcher";
-import { KINDS } from "./words";
+import type { Packet } from "./watcher.ts";
+import { KINDS } from "./words.ts";
 
 export type Fate = "hold" | "drop" | "twice";
 

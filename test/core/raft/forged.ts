@@ -1,9 +1,9 @@
 /** A node without a cluster, and the entries that a test makes up. */
-import type { Configuration } from "../../../core/configuration";
-import { ENTRY_COMMAND, ENTRY_HEADER_BYTES, writeEntryHeader } from "../../../core/entry";
-import { PROFILE_S } from "../../../core/limits";
-import { Raft } from "../../../core/raft/raft";
-import { ENCODING } from "./encoding";
+import type { Configuration } from "../../../core/configuration.ts";
+import { ENTRY_COMMAND, ENTRY_HEADER_BYTES, writeEntryHeader } from "../../../core/entry.ts";
+import { PROFILE_S } from "../../../core/limits.ts";
+import { Raft } from "../../../core/raft/raft.ts";
+import { ENCODING } from "./encoding.ts";
 
 /** @returns a node that has not started */
 export function loneRaft(id: number, configuration: Configuration, seed = 1): Raft {

@@ -1,8 +1,8 @@
 /** Answers the leader's question whether the voters are alive, without a network. */
 
-import { hearPeer } from "../../../core/raft/commit";
-import { NO_PEER } from "../../../core/raft/data/peer-slots";
-import type { Raft } from "../../../core/raft/raft";
+import { hearPeer } from "../../../core/raft/commit.ts";
+import { NO_PEER } from "../../../core/raft/data/peer-slots.ts";
+import type { Raft } from "../../../core/raft/raft.ts";
 
 /** @param answers whether the node in a slot answers */
 export function hearVoters(leader: Raft, answers: (slot: number) => boolean = () => true): void {

@@ -1,10 +1,10 @@
 /** Invariants of a test's cluster of bare Raft instances, checked after every step of a member. */
 import assert from "node:assert/strict";
-import { isVoting, NOBODY } from "../../../core/configuration";
-import { LEADER } from "../../../core/raft/data/role";
-import { configurationText, configurationTextOf } from "./configurations";
-import { entryText, type Member, type Snapshot } from "./member";
-import { isSameEntry, WITHHELD } from "./withheld";
+import { isVoting, NOBODY } from "../../../core/configuration.ts";
+import { LEADER } from "../../../core/raft/data/role.ts";
+import { configurationText, configurationTextOf } from "./configurations.ts";
+import { entryText, type Member, type Snapshot } from "./member.ts";
+import { isSameEntry, WITHHELD } from "./withheld.ts";
 
 /** The state that the invariants read. */
 interface Nodes {

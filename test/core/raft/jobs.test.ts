@@ -1,8 +1,8 @@
 /** What Raft does for the jobs of a program: it prefers a successor without a job. */
 import assert from "node:assert/strict";
-import { NOBODY } from "../../../core/configuration";
-import { chooseTarget } from "../../../core/raft/rules/successors";
-import { World } from "./world";
+import { NOBODY } from "../../../core/configuration.ts";
+import { chooseTarget } from "../../../core/raft/rules/successors.ts";
+import { World } from "./world.ts";
 
 function led(): World {
 	const world = new World(3);

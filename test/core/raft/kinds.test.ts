@@ -2,12 +2,12 @@
  * A board is a full member or a witness for its whole incarnation: what a leader does when it is asked to change that.
  */
 import assert from "node:assert/strict";
-import { FULL_PEER, WITNESS_PEER } from "../../../core/raft/data/peer-slots";
-import { PROBE, SNAPSHOT } from "../../../core/raft/data/progress";
-import { LEADER } from "../../../core/raft/data/role";
-import { DONE, TRANSFERRING } from "../../../core/reasons";
-import { configurationOf } from "./configurations";
-import { World } from "./world";
+import { FULL_PEER, WITNESS_PEER } from "../../../core/raft/data/peer-slots.ts";
+import { PROBE, SNAPSHOT } from "../../../core/raft/data/progress.ts";
+import { LEADER } from "../../../core/raft/data/role.ts";
+import { DONE, TRANSFERRING } from "../../../core/reasons.ts";
+import { configurationOf } from "./configurations.ts";
+import { World } from "./world.ts";
 
 /** Asks the leader, node 1, for these members, and runs nothing afterwards. */
 function ask(world: World, call: number, words: string[]): number {

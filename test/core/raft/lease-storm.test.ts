@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { cases } from "../../cases";
-import { LeaseStorm } from "./lease-storm";
+import { cases } from "../../cases.ts";
+import { LeaseStorm } from "./lease-storm.ts";
 
 const SEEDS = cases(200);
 

@@ -4,16 +4,16 @@
  * err by as much as the configuration allows. No read may miss a completed write.
  */
 import assert from "node:assert/strict";
-import { PROBES_LEVEL } from "../../../core/level";
-import { APPEND_REQUEST, TIMEOUT_NOW, TRANSFER_VOTE_REQUEST } from "../../../core/raft/data/messages";
-import type { Raft } from "../../../core/raft/raft";
-import { paused } from "../../../core/raft/rules/timers";
-import { transferLeadership } from "../../../core/raft/rules/transfer";
-import { Random } from "../../../sim/random";
-import { Cluster } from "./cluster";
-import { configurationOf } from "./configurations";
-import type { Member } from "./member";
-import type { Packet } from "./watcher";
+import { PROBES_LEVEL } from "../../../core/level.ts";
+import { APPEND_REQUEST, TIMEOUT_NOW, TRANSFER_VOTE_REQUEST } from "../../../core/raft/data/messages.ts";
+import type { Raft } from "../../../core/raft/raft.ts";
+import { paused } from "../../../core/raft/rules/timers.ts";
+import { transferLeadership } from "../../../core/raft/rules/transfer.ts";
+import { Random } from "../../../sim/random.ts";
+import { Cluster } from "./cluster.ts";
+import { configurationOf } from "./configurations.ts";
+import type { Member } from "./member.ts";
+import type { Packet } from "./watcher.ts";
 
 const LEASE_MS = 1174;
 const STEPS = 600;

@@ -1,15 +1,15 @@
 /** The arithmetic of leases, compared with a slow and simple twin (thesis §6.4.1). */
 import assert from "node:assert/strict";
 import * as fc from "fast-check";
-import { Configuration, DRIFT_PER_MILLE, ROLE_LEARNER, ROLE_VOTER } from "../../../core/configuration";
-import { LEADER } from "../../../core/raft/data/role";
-import { heldSinceMs, holdsLease } from "../../../core/raft/rules/lease";
-import { hearsLeader, paused } from "../../../core/raft/rules/timers";
-import { DONE } from "../../../core/reasons";
-import { leaderAgeMs } from "../../../core/replica/calls/node-reads";
-import { AGE_UNKNOWN } from "../../../core/wire/client-messages";
-import { cases } from "../../cases";
-import { World } from "./world";
+import { Configuration, DRIFT_PER_MILLE, ROLE_LEARNER, ROLE_VOTER } from "../../../core/configuration.ts";
+import { LEADER } from "../../../core/raft/data/role.ts";
+import { heldSinceMs, holdsLease } from "../../../core/raft/rules/lease.ts";
+import { hearsLeader, paused } from "../../../core/raft/rules/timers.ts";
+import { DONE } from "../../../core/reasons.ts";
+import { leaderAgeMs } from "../../../core/replica/calls/node-reads.ts";
+import { AGE_UNKNOWN } from "../../../core/wire/client-messages.ts";
+import { cases } from "../../cases.ts";
+import { World } from "./world.ts";
 
 interface Round {
 	readonly round: number;

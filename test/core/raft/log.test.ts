@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import * as fc from "fast-check";
-import { ENTRY_COMMAND, ENTRY_NO_OP } from "../../../core/entry";
-import { PROFILE_S } from "../../../core/limits";
-import { Log, MALFORMED } from "../../../core/raft/data/log";
-import { Message } from "../../../core/raft/data/messages";
-import { cases } from "../../cases";
-import { entryOf } from "./forged";
+import { ENTRY_COMMAND, ENTRY_NO_OP } from "../../../core/entry.ts";
+import { PROFILE_S } from "../../../core/limits.ts";
+import { Log, MALFORMED } from "../../../core/raft/data/log.ts";
+import { Message } from "../../../core/raft/data/messages.ts";
+import { cases } from "../../cases.ts";
+import { entryOf } from "./forged.ts";
 
 const LIMITS = Object.freeze({
 	...PROFILE_S,

@@ -1,6 +1,6 @@
 /** One node of a test's cluster: its disk (a record in memory), its state machine, and its Raft instance. */
 import assert from "node:assert/strict";
-import { type Configuration, NOBODY } from "../../../core/configuration";
+import { type Configuration, NOBODY } from "../../../core/configuration.ts";
 import {
 	ENTRY_CONFIGURATION,
 	ENTRY_HEADER_BYTES,
@@ -8,13 +8,13 @@ import {
 	entryLength,
 	entryTerm,
 	entryType,
-} from "../../../core/entry";
-import { APPEND_OVERHEAD_BYTES, DATAGRAM_BYTES } from "../../../core/limits";
-import { BUILD, type Build } from "../../../core/raft/data/levels";
-import type { Raft } from "../../../core/raft/raft";
-import { configurationText, latin1 } from "./configurations";
-import { ENCODING } from "./encoding";
-import { WITHHELD, withheldState } from "./withheld";
+} from "../../../core/entry.ts";
+import { APPEND_OVERHEAD_BYTES, DATAGRAM_BYTES } from "../../../core/limits.ts";
+import { BUILD, type Build } from "../../../core/raft/data/levels.ts";
+import type { Raft } from "../../../core/raft/raft.ts";
+import { configurationText, latin1 } from "./configurations.ts";
+import { ENCODING } from "./encoding.ts";
+import { WITHHELD, withheldState } from "./withheld.ts";
 
 /** A type of entry that builds of level 1 do not know. */
 export const NEW_ENTRY = 4;

@@ -1,11 +1,11 @@
 /** A node that has lost an entry and hears no leader takes the snapshot of another member. */
 import assert from "node:assert/strict";
-import { noteFaulty } from "../../../core/raft/faulty";
-import { sendSnapshotChunk } from "../../../core/raft/rules/send";
-import { askAgain, offerSnapshot } from "../../../core/raft/rules/snapshot-source";
-import { DONE } from "../../../core/reasons";
-import type { Member } from "./member";
-import { World } from "./world";
+import { noteFaulty } from "../../../core/raft/faulty.ts";
+import { sendSnapshotChunk } from "../../../core/raft/rules/send.ts";
+import { askAgain, offerSnapshot } from "../../../core/raft/rules/snapshot-source.ts";
+import { DONE } from "../../../core/reasons.ts";
+import type { Member } from "./member.ts";
+import { World } from "./world.ts";
 
 /** Node 3 has lost entry 2. Node 2 has a snapshot with it, of several chunks. */
 class Lost {

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import * as fc from "fast-check";
-import { APPEND_RESPONSE, COLUMNS_MAX, VOTE_REQUEST } from "../../../core/raft/data/messages";
-import { NO_SEND, Outbox } from "../../../core/raft/data/outbox";
-import { cases } from "../../cases";
+import { APPEND_RESPONSE, COLUMNS_MAX, VOTE_REQUEST } from "../../../core/raft/data/messages.ts";
+import { NO_SEND, Outbox } from "../../../core/raft/data/outbox.ts";
+import { cases } from "../../cases.ts";
 
 describe("outbox", () => {
 	it("keeps the messages that wait and the order of those that may leave, as a list does", async () => {

@@ -1,11 +1,11 @@
 /** The leader's help for a member that is behind, heartbeat by heartbeat. test/core/replica/catch-up.test.ts has whole nodes. */
 import assert from "node:assert/strict";
-import { INDEX_LAST } from "../../../core/raft/data/claims";
-import { APPEND_REQUEST } from "../../../core/raft/data/messages";
-import { SNAPSHOT } from "../../../core/raft/data/progress";
-import { admitOne, holdsSnapshot, paceWriters, sendsSnapshot } from "../../../core/raft/rules/pace";
-import { BUSY, DONE } from "../../../core/reasons";
-import { World } from "./world";
+import { INDEX_LAST } from "../../../core/raft/data/claims.ts";
+import { APPEND_REQUEST } from "../../../core/raft/data/messages.ts";
+import { SNAPSHOT } from "../../../core/raft/data/progress.ts";
+import { admitOne, holdsSnapshot, paceWriters, sendsSnapshot } from "../../../core/raft/rules/pace.ts";
+import { BUSY, DONE } from "../../../core/reasons.ts";
+import { World } from "./world.ts";
 
 const SLOT = 2;
 

@@ -1,10 +1,10 @@
 /** Which member leads when priorities differ and links are bad. */
 import assert from "node:assert/strict";
-import { EVENT_LEADER, EVENT_TIMEOUT_NOW } from "../../../core/events";
-import { LEADER } from "../../../core/raft/data/role";
-import { DONE } from "../../../core/reasons";
-import { Cluster } from "./cluster";
-import { configurationOf } from "./configurations";
+import { EVENT_LEADER, EVENT_TIMEOUT_NOW } from "../../../core/events.ts";
+import { LEADER } from "../../../core/raft/data/role.ts";
+import { DONE } from "../../../core/reasons.ts";
+import { Cluster } from "./cluster.ts";
+import { configurationOf } from "./configurations.ts";
 
 const STEP_MS = 10;
 const WATCHED_MS = 120_000;

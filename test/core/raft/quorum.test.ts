@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import * as fc from "fast-check";
-import { Configuration } from "../../../core/configuration";
-import { isQuorum, quorumValue, Voters } from "../../../core/raft/data/quorum";
-import { cases } from "../../cases";
+import { Configuration } from "../../../core/configuration.ts";
+import { isQuorum, quorumValue, Voters } from "../../../core/raft/data/quorum.ts";
+import { cases } from "../../cases.ts";
 
 /** A node with its role in each half of the configuration. */
 interface Node {

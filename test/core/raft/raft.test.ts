@@ -1,24 +1,24 @@
 /** Edge cases of the public interface, and what the protocol costs; test/scenarios shows the rules. */
 
 import assert from "node:assert/strict";
-import { ENTRY_COMMAND, ENTRY_HEADER_BYTES } from "../../../core/entry";
-import { PROBES_LEVEL } from "../../../core/level";
-import { COUNTER_NONSENSE, COUNTER_SNAPSHOTS_INSTALLED } from "../../../core/raft/data/counters";
+import { ENTRY_COMMAND, ENTRY_HEADER_BYTES } from "../../../core/entry.ts";
+import { PROBES_LEVEL } from "../../../core/level.ts";
+import { COUNTER_NONSENSE, COUNTER_SNAPSHOTS_INSTALLED } from "../../../core/raft/data/counters.ts";
 import {
 	APPEND_REQUEST,
 	APPEND_RESPONSE,
 	SNAPSHOT_REQUEST,
 	SNAPSHOT_RESPONSE,
 	TIMEOUT_NOW,
-} from "../../../core/raft/data/messages";
-import { FOLLOWER, LEADER, PRE_CANDIDATE } from "../../../core/raft/data/role";
-import { recoverHardState, recoverSnapshot } from "../../../core/raft/recovery";
-import { PROBE_MS } from "../../../core/raft/rules/timers";
-import { BUSY, DONE, INDEX_LIMIT, LOG_FULL, NOT_LEADER, REQUEST_TOO_LARGE } from "../../../core/reasons";
-import { isSendingSnapshot } from "../../../sim/faults/states";
-import { Cluster } from "./cluster";
-import { loneRaft } from "./forged";
-import { led, World } from "./world";
+} from "../../../core/raft/data/messages.ts";
+import { FOLLOWER, LEADER, PRE_CANDIDATE } from "../../../core/raft/data/role.ts";
+import { recoverHardState, recoverSnapshot } from "../../../core/raft/recovery.ts";
+import { PROBE_MS } from "../../../core/raft/rules/timers.ts";
+import { BUSY, DONE, INDEX_LIMIT, LOG_FULL, NOT_LEADER, REQUEST_TOO_LARGE } from "../../../core/reasons.ts";
+import { isSendingSnapshot } from "../../../sim/faults/states.ts";
+import { Cluster } from "./cluster.ts";
+import { loneRaft } from "./forged.ts";
+import { led, World } from "./world.ts";
 
 describe("raft", () => {
 	it("needs eight messages for a single entry, and a quarter of a message per entry in batches of 64", () => {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { Random } from "../../../core/raft/data/random";
+import { Random } from "../../../core/raft/data/random.ts";
 
 function draw(id: number, seed: number, count: number): number[] {
 	const random = new Random(id, seed);

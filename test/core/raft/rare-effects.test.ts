@@ -3,9 +3,9 @@
  * can be taken.
  */
 import assert from "node:assert/strict";
-import { Configuration, ROLE_VOTER } from "../../../core/configuration";
-import { ENTRY_CONFIGURATION, ENTRY_NO_OP } from "../../../core/entry";
-import { DATAGRAM_BYTES, PROFILE_S } from "../../../core/limits";
+import { Configuration, ROLE_VOTER } from "../../../core/configuration.ts";
+import { ENTRY_CONFIGURATION, ENTRY_NO_OP } from "../../../core/entry.ts";
+import { DATAGRAM_BYTES, PROFILE_S } from "../../../core/limits.ts";
 import {
 	APPEND_LAST_INDEX,
 	APPEND_PREVIOUS_INDEX,
@@ -14,12 +14,12 @@ import {
 	APPEND_ROUND,
 	Message,
 	SNAPSHOT_REQUEST,
-} from "../../../core/raft/data/messages";
-import { NO_SEND, Outbox } from "../../../core/raft/data/outbox";
-import { LEADER } from "../../../core/raft/data/role";
-import type { Raft } from "../../../core/raft/raft";
-import { ENCODING } from "./encoding";
-import { entryOf, loneRaft } from "./forged";
+} from "../../../core/raft/data/messages.ts";
+import { NO_SEND, Outbox } from "../../../core/raft/data/outbox.ts";
+import { LEADER } from "../../../core/raft/data/role.ts";
+import type { Raft } from "../../../core/raft/raft.ts";
+import { ENCODING } from "./encoding.ts";
+import { entryOf, loneRaft } from "./forged.ts";
 
 function voters(count: number, numbers: Partial<Configuration> = {}): Configuration {
 	const configuration = new Configuration(PROFILE_S.members);

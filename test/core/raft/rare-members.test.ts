@@ -3,9 +3,9 @@
  * can be taken.
  */
 import assert from "node:assert/strict";
-import { NO_ROOM } from "../../../core/bytes";
-import { type Configuration, NOBODY, ROLE_NONE, ROLE_VOTER } from "../../../core/configuration";
-import { ENTRY_COMMAND, ENTRY_CONFIGURATION } from "../../../core/entry";
+import { NO_ROOM } from "../../../core/bytes.ts";
+import { type Configuration, NOBODY, ROLE_NONE, ROLE_VOTER } from "../../../core/configuration.ts";
+import { ENTRY_COMMAND, ENTRY_CONFIGURATION } from "../../../core/entry.ts";
 import {
 	APPEND_REQUEST,
 	APPEND_RESPONSE,
@@ -15,18 +15,18 @@ import {
 	READ_INDEX_REQUEST,
 	READ_INDEX_RESPONSE,
 	VOTE_REQUEST,
-} from "../../../core/raft/data/messages";
-import { PeerSlots } from "../../../core/raft/data/peer-slots";
-import { LEADER } from "../../../core/raft/data/role";
-import { changeConfiguration } from "../../../core/raft/rules/change";
-import { admitUnknownPeer } from "../../../core/raft/rules/peers";
-import { BAD_CONFIGURATION, DONE, LOG_FULL } from "../../../core/reasons";
-import { configurationOf } from "./configurations";
-import { ENCODING } from "./encoding";
-import { entryOf } from "./forged";
-import { hearVoters } from "./heard";
-import type { Member } from "./member";
-import { led, type World } from "./world";
+} from "../../../core/raft/data/messages.ts";
+import { PeerSlots } from "../../../core/raft/data/peer-slots.ts";
+import { LEADER } from "../../../core/raft/data/role.ts";
+import { changeConfiguration } from "../../../core/raft/rules/change.ts";
+import { admitUnknownPeer } from "../../../core/raft/rules/peers.ts";
+import { BAD_CONFIGURATION, DONE, LOG_FULL } from "../../../core/reasons.ts";
+import { configurationOf } from "./configurations.ts";
+import { ENCODING } from "./encoding.ts";
+import { entryOf } from "./forged.ts";
+import { hearVoters } from "./heard.ts";
+import type { Member } from "./member.ts";
+import { led, type World } from "./world.ts";
 
 function encoded(configuration: Configuration, index: number): Uint8Array {
 	const bytes = new Uint8Array(200);

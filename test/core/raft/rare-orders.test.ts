@@ -3,17 +3,17 @@
  * be taken.
  */
 import assert from "node:assert/strict";
-import { NOBODY, ROLE_LEARNER, ROLE_WITNESS } from "../../../core/configuration";
-import { COUNTER_NONSENSE } from "../../../core/raft/data/counters";
-import { APPEND_REQUEST, LEVELS, TIMEOUT_NOW } from "../../../core/raft/data/messages";
-import { FOLLOWER } from "../../../core/raft/data/role";
-import { firstDrainOrder, followDrainOrder, nextDrainOrder } from "../../../core/raft/hand-over";
-import { owesHandOver, priorityDelayOf } from "../../../core/raft/rules/successors";
-import { transferLeadership } from "../../../core/raft/rules/transfer";
-import { isSingleCopy } from "../../../core/raft/rules/witness";
-import { CONFLICT, DONE, LOG_FULL, TRANSFERRING } from "../../../core/reasons";
-import { configurationOf } from "./configurations";
-import { World } from "./world";
+import { NOBODY, ROLE_LEARNER, ROLE_WITNESS } from "../../../core/configuration.ts";
+import { COUNTER_NONSENSE } from "../../../core/raft/data/counters.ts";
+import { APPEND_REQUEST, LEVELS, TIMEOUT_NOW } from "../../../core/raft/data/messages.ts";
+import { FOLLOWER } from "../../../core/raft/data/role.ts";
+import { firstDrainOrder, followDrainOrder, nextDrainOrder } from "../../../core/raft/hand-over.ts";
+import { owesHandOver, priorityDelayOf } from "../../../core/raft/rules/successors.ts";
+import { transferLeadership } from "../../../core/raft/rules/transfer.ts";
+import { isSingleCopy } from "../../../core/raft/rules/witness.ts";
+import { CONFLICT, DONE, LOG_FULL, TRANSFERRING } from "../../../core/reasons.ts";
+import { configurationOf } from "./configurations.ts";
+import { World } from "./world.ts";
 
 /** Three nodes that speak levels 1 and 2; node 1 leads. */
 function led(): World {

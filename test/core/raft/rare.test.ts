@@ -1,10 +1,10 @@
 /** Paths through the core that whole clusters seldom or never take. Each test shows that a path can be taken. */
 
 import assert from "node:assert/strict";
-import { ENTRY_NO_OP } from "../../../core/entry";
-import { type Limits, PROFILE_S } from "../../../core/limits";
-import { Completions } from "../../../core/raft/data/completions";
-import { Log, MALFORMED } from "../../../core/raft/data/log";
+import { ENTRY_NO_OP } from "../../../core/entry.ts";
+import { type Limits, PROFILE_S } from "../../../core/limits.ts";
+import { Completions } from "../../../core/raft/data/completions.ts";
+import { Log, MALFORMED } from "../../../core/raft/data/log.ts";
 import {
 	APPEND_ACCEPTED,
 	APPEND_CONFLICT,
@@ -14,15 +14,15 @@ import {
 	Message,
 	SNAPSHOT_REQUEST,
 	SNAPSHOT_RESPONSE,
-} from "../../../core/raft/data/messages";
-import { PROBE, REPLICATE, SNAPSHOT } from "../../../core/raft/data/progress";
-import { NO_CALL, Proposals, STORAGE_RESERVE_BYTES } from "../../../core/raft/data/proposals";
-import { TermRuns } from "../../../core/raft/data/term-runs";
-import { recoverHardState, recoverSnapshot } from "../../../core/raft/recovery";
-import { isReceivingSnapshot } from "../../../core/raft/rules/snapshot";
-import { DONE, LOG_FULL } from "../../../core/reasons";
-import { entryOf, loneRaft } from "./forged";
-import { World } from "./world";
+} from "../../../core/raft/data/messages.ts";
+import { PROBE, REPLICATE, SNAPSHOT } from "../../../core/raft/data/progress.ts";
+import { NO_CALL, Proposals, STORAGE_RESERVE_BYTES } from "../../../core/raft/data/proposals.ts";
+import { TermRuns } from "../../../core/raft/data/term-runs.ts";
+import { recoverHardState, recoverSnapshot } from "../../../core/raft/recovery.ts";
+import { isReceivingSnapshot } from "../../../core/raft/rules/snapshot.ts";
+import { DONE, LOG_FULL } from "../../../core/reasons.ts";
+import { entryOf, loneRaft } from "./forged.ts";
+import { World } from "./world.ts";
 
 const entry = (term: number, length = 1) => entryOf(term, new Uint8Array(length).fill(65));
 

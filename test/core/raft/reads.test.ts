@@ -1,8 +1,8 @@
 /** Linearizable reads at a leader that serves many of them. */
 import assert from "node:assert/strict";
-import { Reads } from "../../../core/raft/data/reads";
-import { DONE } from "../../../core/reasons";
-import { World } from "./world";
+import { Reads } from "../../../core/raft/data/reads.ts";
+import { DONE } from "../../../core/reasons.ts";
+import { World } from "./world.ts";
 
 describe("linearizable reads", () => {
 	it("are served, however many of them a leader completes between two checks of its quorum", () => {

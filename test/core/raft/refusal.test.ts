@@ -1,13 +1,13 @@
 /** When a node stands back because others differ from it, and when it serves on. */
 import assert from "node:assert/strict";
-import { NOBODY } from "../../../core/configuration";
-import { EVENT_DIFFERS, EVENT_REFUSAL } from "../../../core/events";
-import { VOTE_RESPONSE } from "../../../core/raft/data/messages";
-import { Refusal } from "../../../core/raft/data/refusal";
-import { FOLLOWER, LEADER, PRE_CANDIDATE, STEP_DOWN_DIFFERS } from "../../../core/raft/data/role";
-import { noteShared, noteStates } from "../../../core/raft/refusal";
-import { OTHER_LIMITS, OTHER_MEMBERS, STATE_DIFFERS } from "../../../core/reasons";
-import { led, World } from "./world";
+import { NOBODY } from "../../../core/configuration.ts";
+import { EVENT_DIFFERS, EVENT_REFUSAL } from "../../../core/events.ts";
+import { VOTE_RESPONSE } from "../../../core/raft/data/messages.ts";
+import { Refusal } from "../../../core/raft/data/refusal.ts";
+import { FOLLOWER, LEADER, PRE_CANDIDATE, STEP_DOWN_DIFFERS } from "../../../core/raft/data/role.ts";
+import { noteShared, noteStates } from "../../../core/raft/refusal.ts";
+import { OTHER_LIMITS, OTHER_MEMBERS, STATE_DIFFERS } from "../../../core/reasons.ts";
+import { led, World } from "./world.ts";
 
 /** @returns the numbers of each such event, in order */
 function told(world: World, event: number): (readonly number[])[] {

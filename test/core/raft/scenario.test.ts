@@ -4,8 +4,8 @@
  */
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
-import * as events from "../../../core/events";
-import { Scenario } from "./scenario";
+import * as events from "../../../core/events.ts";
+import { Scenario } from "./scenario.ts";
 
 const folder = new URL("../../scenarios/", import.meta.url);
 /** The beginning of the names that run first: `npm run check -- mutants` ends with the first scenario that fails. */

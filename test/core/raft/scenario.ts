@@ -38,27 +38,27 @@
  *   quiet | loud                 stop or begin showing datagrams
  */
 import assert from "node:assert/strict";
-import { NOBODY } from "../../../core/configuration";
-import { ENTRY_COMMAND, ENTRY_WITHHELD } from "../../../core/entry";
-import * as events from "../../../core/events";
-import type { Limits } from "../../../core/limits";
-import { COLUMNS_MAX } from "../../../core/raft/data/messages";
-import { ENTRIES_BYTES_MAX } from "../../../core/raft/data/paths";
-import { PROBE, REPLICATE } from "../../../core/raft/data/progress";
-import { noteFaulty } from "../../../core/raft/faulty";
-import { drain } from "../../../core/raft/hand-over";
-import type { Raft } from "../../../core/raft/raft";
-import { transferLeadership } from "../../../core/raft/rules/transfer";
-import { isSingleCopy } from "../../../core/raft/rules/witness";
-import { DONE, reasonName } from "../../../core/reasons";
-import { Cluster } from "./cluster";
-import { configurationOf, configurationTextOf } from "./configurations";
-import { Fates, rule } from "./fates";
-import { hearVoters } from "./heard";
-import type { Member } from "./member";
-import type { Packet, Watcher } from "./watcher";
-import { WITHHELD } from "./withheld";
-import { eventText, packetText, ROLES } from "./words";
+import { NOBODY } from "../../../core/configuration.ts";
+import { ENTRY_COMMAND, ENTRY_WITHHELD } from "../../../core/entry.ts";
+import * as events from "../../../core/events.ts";
+import type { Limits } from "../../../core/limits.ts";
+import { COLUMNS_MAX } from "../../../core/raft/data/messages.ts";
+import { ENTRIES_BYTES_MAX } from "../../../core/raft/data/paths.ts";
+import { PROBE, REPLICATE } from "../../../core/raft/data/progress.ts";
+import { noteFaulty } from "../../../core/raft/faulty.ts";
+import { drain } from "../../../core/raft/hand-over.ts";
+import type { Raft } from "../../../core/raft/raft.ts";
+import { transferLeadership } from "../../../core/raft/rules/transfer.ts";
+import { isSingleCopy } from "../../../core/raft/rules/witness.ts";
+import { DONE, reasonName } from "../../../core/reasons.ts";
+import { Cluster } from "./cluster.ts";
+import { configurationOf, configurationTextOf } from "./configurations.ts";
+import { Fates, rule } from "./fates.ts";
+import { hearVoters } from "./heard.ts";
+import type { Member } from "./member.ts";
+import type { Packet, Watcher } from "./watcher.ts";
+import { WITHHELD } from "./withheld.ts";
+import { eventText, packetText, ROLES } from "./words.ts";
 
 const STATES = ["probe", "replicate", "snapshot"];
 

@@ -1,8 +1,8 @@
 /** Random schedules of bare Raft nodes, with members that stay and with members that come and go. */
 import assert from "node:assert/strict";
-import { DRIFT_PER_MILLE } from "../../../core/configuration";
-import { cases, IS_QUICK } from "../../cases";
-import { Schedule } from "./schedule";
+import { DRIFT_PER_MILLE } from "../../../core/configuration.ts";
+import { cases, IS_QUICK } from "../../cases.ts";
+import { Schedule } from "./schedule.ts";
 
 const seeds = Number(process.env["BALSA_SEEDS"] ?? cases(300));
 const first = Number(process.env["BALSA_FIRST_SEED"] ?? 1);

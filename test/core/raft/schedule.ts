@@ -4,16 +4,16 @@
  * end. The cluster must then agree, must have answered every call, and must take new ones.
  */
 import assert from "node:assert/strict";
-import { isVoting, NOBODY, ROLE_NONE } from "../../../core/configuration";
-import { EVENT_CONFIGURATION } from "../../../core/events";
-import { LEADER } from "../../../core/raft/data/role";
-import { drain } from "../../../core/raft/hand-over";
-import { transferLeadership } from "../../../core/raft/rules/transfer";
-import { DONE } from "../../../core/reasons";
-import { Cluster } from "./cluster";
-import { configurationOf } from "./configurations";
-import type { Member } from "./member";
-import type { Watcher } from "./watcher";
+import { isVoting, NOBODY, ROLE_NONE } from "../../../core/configuration.ts";
+import { EVENT_CONFIGURATION } from "../../../core/events.ts";
+import { LEADER } from "../../../core/raft/data/role.ts";
+import { drain } from "../../../core/raft/hand-over.ts";
+import { transferLeadership } from "../../../core/raft/rules/transfer.ts";
+import { DONE } from "../../../core/reasons.ts";
+import { Cluster } from "./cluster.ts";
+import { configurationOf } from "./configurations.ts";
+import type { Member } from "./member.ts";
+import type { Watcher } from "./watcher.ts";
 
 /** A generator that gives the same numbers for the same seed. */
 class Dice {

@@ -1,13 +1,13 @@
 /** A node whose state differs takes the leader's snapshot, and keeps its log. */
 import assert from "node:assert/strict";
-import { APPEND_RESPONSE, SNAPSHOT_REQUEST, SNAPSHOT_RESPONSE } from "../../../core/raft/data/messages";
-import { REPLICATE } from "../../../core/raft/data/progress";
-import { noteStates } from "../../../core/raft/refusal";
-import { askForState } from "../../../core/raft/rules/snapshot";
-import { DONE } from "../../../core/reasons";
-import type { Member } from "./member";
-import type { Packet } from "./watcher";
-import { World } from "./world";
+import { APPEND_RESPONSE, SNAPSHOT_REQUEST, SNAPSHOT_RESPONSE } from "../../../core/raft/data/messages.ts";
+import { REPLICATE } from "../../../core/raft/data/progress.ts";
+import { noteStates } from "../../../core/raft/refusal.ts";
+import { askForState } from "../../../core/raft/rules/snapshot.ts";
+import { DONE } from "../../../core/reasons.ts";
+import type { Member } from "./member.ts";
+import type { Packet } from "./watcher.ts";
+import { World } from "./world.ts";
 
 /** Node 1 leads. The first entry of node 2's state is wrong, in memory and in its snapshot. */
 class Spoiled {

@@ -1,9 +1,9 @@
 /** A member that is added at, or moves to, the address of another member (etcd-io/etcd#1580). */
 import assert from "node:assert/strict";
-import { Configuration, ROLE_LEARNER, ROLE_VOTER } from "../../../core/configuration";
-import { ADDRESS_TAKEN, DONE } from "../../../core/reasons";
-import { hearVoters } from "./heard";
-import { World } from "./world";
+import { Configuration, ROLE_LEARNER, ROLE_VOTER } from "../../../core/configuration.ts";
+import { ADDRESS_TAKEN, DONE } from "../../../core/reasons.ts";
+import { hearVoters } from "./heard.ts";
+import { World } from "./world.ts";
 
 const ADDRESS = 0x0a4d0000;
 const PORT = 7000;

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import * as fc from "fast-check";
-import { TermRuns } from "../../../core/raft/data/term-runs";
-import { cases } from "../../cases";
+import { TermRuns } from "../../../core/raft/data/term-runs.ts";
+import { cases } from "../../cases.ts";
 
 /** The naive twin: the term of each entry in an array, beginning with the base's. */
 class NaiveTerms {

@@ -1,11 +1,11 @@
 /** Examples for facade.test.ts, which must find the marked lines and no others. Nothing runs this code. */
-import { copy } from "../../../core/bytes";
-import { Configuration } from "../../../core/configuration";
-import type { Message } from "../../../core/raft/data/messages";
-import type { Progress } from "../../../core/raft/data/progress";
-import type { Raft } from "../../../core/raft/raft";
-import { wakeGroup as wake } from "../../../core/raft/rules/quiescence";
-import { hearsLeader } from "../../../core/raft/rules/timers";
+import { copy } from "../../../core/bytes.ts";
+import { Configuration } from "../../../core/configuration.ts";
+import type { Message } from "../../../core/raft/data/messages.ts";
+import type { Progress } from "../../../core/raft/data/progress.ts";
+import type { Raft } from "../../../core/raft/raft.ts";
+import { wakeGroup as wake } from "../../../core/raft/rules/quiescence.ts";
+import { hearsLeader } from "../../../core/raft/rules/timers.ts";
 
 export class Trespasser {
 	private readonly members: Configuration;

@@ -1,5 +1,5 @@
 /** What a test may read of a cluster of bare Raft instances. */
-import type { Member } from "./member";
+import type { Member } from "./member.ts";
 
 export interface Packet {
 	kind: number;

@@ -7,7 +7,7 @@ import {
 	entryTerm,
 	entryType,
 	writeEntryHeader,
-} from "../../../core/entry";
+} from "../../../core/entry.ts";
 
 /** Text that stands for a command that a witness was not sent. */
 export const WITHHELD = "?";

@@ -1,5 +1,5 @@
 /** Text for the datagrams and events of a scenario. */
-import * as events from "../../../core/events";
+import * as events from "../../../core/events.ts";
 import {
 	APPEND_ACCEPTED,
 	APPEND_CONFLICT,
@@ -20,10 +20,10 @@ import {
 	TRANSFER_VOTE_REQUEST,
 	VOTE_REQUEST,
 	VOTE_RESPONSE,
-} from "../../../core/raft/data/messages";
-import { reasonName } from "../../../core/reasons";
-import { entryText } from "./member";
-import type { Packet } from "./watcher";
+} from "../../../core/raft/data/messages.ts";
+import { reasonName } from "../../../core/reasons.ts";
+import { entryText } from "./member.ts";
+import type { Packet } from "./watcher.ts";
 
 export const KINDS: Record<string, number> = {
 	"pre-vote": PRE_VOTE_REQUEST,

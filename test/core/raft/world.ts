@@ -1,11 +1,11 @@
 /** A cluster with helper functions for unit tests, and forged datagrams. */
 import assert from "node:assert/strict";
-import type { Configuration } from "../../../core/configuration";
-import type { Limits } from "../../../core/limits";
-import { LEADER } from "../../../core/raft/data/role";
-import { Cluster } from "./cluster";
-import type { Member } from "./member";
-import type { Packet, Watcher } from "./watcher";
+import type { Configuration } from "../../../core/configuration.ts";
+import type { Limits } from "../../../core/limits.ts";
+import { LEADER } from "../../../core/raft/data/role.ts";
+import { Cluster } from "./cluster.ts";
+import type { Member } from "./member.ts";
+import type { Packet, Watcher } from "./watcher.ts";
 
 export class World {
 	readonly cluster: Cluster;

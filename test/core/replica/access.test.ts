@@ -1,19 +1,19 @@
 /** Every operation of the client protocol is refused without its right. */
 import assert from "node:assert/strict";
-import * as commands from "../../../core/command";
-import { Command } from "../../../core/command";
-import { ENTRY_COMMAND } from "../../../core/entry";
-import { PROFILE_S } from "../../../core/limits";
-import { EQUAL, TARGET_VERSION, TRANSACTION_DELETE, TRANSACTION_PUT } from "../../../core/program";
-import type { Answers } from "../../../core/replica/calls/answers";
-import { Guard } from "../../../core/replica/kv/access";
-import { MAY_ADMINISTER, MAY_READ, MAY_WRITE } from "../../../core/replica/kv/users";
-import { Store } from "../../../core/store/store";
-import { USERS_BEGIN } from "../../../core/user-keys";
-import * as messages from "../../../core/wire/client-messages";
-import { encode } from "../cbor-x";
-import { nameOf, OPERATIONS } from "../store/command-samples";
-import { onFlash, storeOf } from "../store/machine";
+import * as commands from "../../../core/command.ts";
+import { Command } from "../../../core/command.ts";
+import { ENTRY_COMMAND } from "../../../core/entry.ts";
+import { PROFILE_S } from "../../../core/limits.ts";
+import { EQUAL, TARGET_VERSION, TRANSACTION_DELETE, TRANSACTION_PUT } from "../../../core/program.ts";
+import type { Answers } from "../../../core/replica/calls/answers.ts";
+import { Guard } from "../../../core/replica/kv/access.ts";
+import { MAY_ADMINISTER, MAY_READ, MAY_WRITE } from "../../../core/replica/kv/users.ts";
+import { Store } from "../../../core/store/store.ts";
+import { USERS_BEGIN } from "../../../core/user-keys.ts";
+import * as messages from "../../../core/wire/client-messages.ts";
+import { encode } from "../cbor-x.ts";
+import { nameOf, OPERATIONS } from "../store/command-samples.ts";
+import { onFlash, storeOf } from "../store/machine.ts";
 
 const READER = 1;
 const WRITER = 2;

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { PROFILE_S } from "../../../core/limits";
+import { PROFILE_S } from "../../../core/limits.ts";
 import {
 	APPEND_ACCEPTED,
 	APPEND_REQUEST,
@@ -7,8 +7,8 @@ import {
 	APPEND_RESPONSE_INDEX,
 	APPEND_RESPONSE_ROUND,
 	APPEND_RESPONSE_STATUS,
-} from "../../../core/raft/data/messages";
-import { LoneFollower, noOp } from "./lone-follower";
+} from "../../../core/raft/data/messages.ts";
+import { LoneFollower, noOp } from "./lone-follower.ts";
 
 describe("acknowledging", () => {
 	// A late append once took the round back, and reads of the later round waited for the next heartbeat.

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { Configuration, ROLE_VOTER } from "../../../core/configuration";
-import { dottedAddress, mixedLoopback, unusableAddress, unusableMembers } from "../../../core/text/address-check";
+import { Configuration, ROLE_VOTER } from "../../../core/configuration.ts";
+import { dottedAddress, mixedLoopback, unusableAddress, unusableMembers } from "../../../core/text/address-check.ts";
 
 function numberOf(text: string): number {
 	return text.split(".").reduce((address, byte) => address * 256 + Number(byte), 0);

@@ -3,14 +3,14 @@
  * address (attacks 1 and 2). The replicas find each other within ten election timeouts.
  */
 import assert from "node:assert/strict";
-import { DATAGRAM_BYTES, limitsFingerprint, PROFILE_M } from "../../../core/limits";
-import { QUIET_RESPONSE } from "../../../core/raft/data/messages";
-import { NO_CALL } from "../../../core/raft/data/proposals";
-import { firstFingerprint } from "../../../core/replica/format";
-import { Codec } from "../../../core/wire/codec";
-import { Frame } from "../../../core/wire/frame";
-import { CALM } from "../../../sim/options/links";
-import { BASE_ADDRESS, CLUSTER_HIGH, CLUSTER_LOW, PORT, type SimulatedNode, World } from "../../../sim/world/world";
+import { DATAGRAM_BYTES, limitsFingerprint, PROFILE_M } from "../../../core/limits.ts";
+import { QUIET_RESPONSE } from "../../../core/raft/data/messages.ts";
+import { NO_CALL } from "../../../core/raft/data/proposals.ts";
+import { firstFingerprint } from "../../../core/replica/format.ts";
+import { Codec } from "../../../core/wire/codec.ts";
+import { Frame } from "../../../core/wire/frame.ts";
+import { CALM } from "../../../sim/options/links.ts";
+import { BASE_ADDRESS, CLUSTER_HIGH, CLUSTER_LOW, PORT, type SimulatedNode, World } from "../../../sim/world/world.ts";
 
 const TEN_ELECTION_TIMEOUTS_MS = 24_000;
 /** An address that no board ever had. */

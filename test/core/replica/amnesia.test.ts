@@ -3,19 +3,19 @@
  * incarnation.
  */
 import assert from "node:assert/strict";
-import { Configuration, NOBODY, ROLE_LEARNER, ROLE_VOTER, ROLE_WITNESS } from "../../../core/configuration";
-import { planLayout, SNAPSHOT_HEADER_BYTES } from "../../../core/journal/medium/layout";
-import { readSecrets } from "../../../core/journal/secret";
-import { HARD_STATE_DAMAGED, READY, SNAPSHOT_DAMAGED } from "../../../core/journal/status";
-import { STAYS_DOWN } from "../../../core/journal/superblock";
-import { PROFILE_M, PROFILE_S } from "../../../core/limits";
-import { formatNode, joiningConfiguration } from "../../../core/replica/format";
-import { AMNESIA_ROLE } from "../../../core/wire/status";
-import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
-import { TORN_FAULTS } from "../../../sim/flash/simulated-flash";
-import { CALM } from "../../../sim/options/links";
-import { Random } from "../../../sim/random";
-import { CLUSTER_HIGH, CLUSTER_LOW, type SimulatedNode, World, type WorldOptions } from "../../../sim/world/world";
+import { Configuration, NOBODY, ROLE_LEARNER, ROLE_VOTER, ROLE_WITNESS } from "../../../core/configuration.ts";
+import { planLayout, SNAPSHOT_HEADER_BYTES } from "../../../core/journal/medium/layout.ts";
+import { readSecrets } from "../../../core/journal/secret.ts";
+import { HARD_STATE_DAMAGED, READY, SNAPSHOT_DAMAGED } from "../../../core/journal/status.ts";
+import { STAYS_DOWN } from "../../../core/journal/superblock.ts";
+import { PROFILE_M, PROFILE_S } from "../../../core/limits.ts";
+import { formatNode, joiningConfiguration } from "../../../core/replica/format.ts";
+import { AMNESIA_ROLE } from "../../../core/wire/status.ts";
+import { NODE_CIPHER } from "../../../platform/node/drivers/cipher.ts";
+import { TORN_FAULTS } from "../../../sim/flash/simulated-flash.ts";
+import { CALM } from "../../../sim/options/links.ts";
+import { Random } from "../../../sim/random.ts";
+import { CLUSTER_HIGH, CLUSTER_LOW, type SimulatedNode, World, type WorldOptions } from "../../../sim/world/world.ts";
 
 const WAIT_MS = 60_000;
 

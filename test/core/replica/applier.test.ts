@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { PROFILE_S } from "../../../core/limits";
-import { LoneFollower, noOp, put, register } from "./lone-follower";
+import { PROFILE_S } from "../../../core/limits.ts";
+import { LoneFollower, noOp, put, register } from "./lone-follower.ts";
 
 /** No snapshot is due. It would use the buffer for entries from flash. */
 const LIMITS = { ...PROFILE_S, snapshotEvery: 1000, liveBytes: 32 * 1024 };

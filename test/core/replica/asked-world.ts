@@ -1,11 +1,11 @@
 /** A simulated world of whole replicas with a client. */
 import assert from "node:assert/strict";
-import type { Client } from "../../../core/client/client";
-import { getFrom } from "../../../core/client/node-calls";
-import { PROFILE_M } from "../../../core/limits";
-import { CALM } from "../../../sim/options/links";
-import type { SimulatedNode, World } from "../../../sim/world/world";
-import type { SimulatedAnswer, SimulatedClient } from "../client/simulated-client";
+import type { Client } from "../../../core/client/client.ts";
+import { getFrom } from "../../../core/client/node-calls.ts";
+import { PROFILE_M } from "../../../core/limits.ts";
+import { CALM } from "../../../sim/options/links.ts";
+import type { SimulatedNode, World } from "../../../sim/world/world.ts";
+import type { SimulatedAnswer, SimulatedClient } from "../client/simulated-client.ts";
 
 export const OPTIONS = { seed: 1, limits: PROFILE_M, flashBytes: 512 * 1024, network: CALM };
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { CallStrings } from "../../../core/replica/calls/call-strings";
-import { Random } from "../../../sim/random";
+import { CallStrings } from "../../../core/replica/calls/call-strings.ts";
+import { Random } from "../../../sim/random.ts";
 
 const READS = 6;
 const WATCHES = 6;

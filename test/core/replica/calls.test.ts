@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { NO_CALL } from "../../../core/raft/data/proposals";
-import { Calls } from "../../../core/replica/calls/calls";
+import { NO_CALL } from "../../../core/raft/data/proposals.ts";
+import { Calls } from "../../../core/replica/calls/calls.ts";
 import {
 	ClientMessage,
 	NONCE_HIGH,
@@ -9,8 +9,8 @@ import {
 	OPERATION_WRITE,
 	REQUEST_NUMBER,
 	REQUEST_OPERATION,
-} from "../../../core/wire/client-messages";
-import { Random } from "../../../sim/random";
+} from "../../../core/wire/client-messages.ts";
+import { Random } from "../../../sim/random.ts";
 
 describe("the calls under way", () => {
 	it("are found by nonce and number exactly while they are open, also if they share a bucket", () => {

@@ -1,9 +1,9 @@
 /** A member catches up while writers keep the leader busy, and no member stops the writers. Flash takes a chip's time. */
 import assert from "node:assert/strict";
-import { ROLE_VOTER } from "../../../core/configuration";
-import { type Limits, PROFILE_F, PROFILE_F_PARTITION_BYTES, PROFILE_M } from "../../../core/limits";
-import { INDEX_LAST } from "../../../core/raft/data/claims";
-import { type Shape, TimedCluster } from "../../../sim/bench/turns";
+import { ROLE_VOTER } from "../../../core/configuration.ts";
+import { type Limits, PROFILE_F, PROFILE_F_PARTITION_BYTES, PROFILE_M } from "../../../core/limits.ts";
+import { INDEX_LAST } from "../../../core/raft/data/claims.ts";
+import { type Shape, TimedCluster } from "../../../sim/bench/turns.ts";
 
 const MIB = 1024 * 1024;
 const SECOND = 1_000_000;

@@ -1,15 +1,15 @@
 /** Whole replicas that compare their states, and errors in the memory or the snapshot of one of them. */
 import assert from "node:assert/strict";
-import { EVENT_DIFFERS, EVENT_REBUILT } from "../../../core/events";
-import { DONE, STATE_DIFFERS } from "../../../core/reasons";
-import type { Member } from "../../../core/replica/member";
-import { PeerRow } from "../../../core/replica/status/peer-row";
-import { HELLO_FLAG } from "../../../core/wire/frame";
-import { PEER_DIFFERENCE, PEER_ID } from "../../../core/wire/status";
-import { flipValue } from "../../../sim/faults/memory-strikes";
-import { type SimulatedNode, World } from "../../../sim/world/world";
-import { SimulatedClient } from "../client/simulated-client";
-import { ask, OPTIONS, started } from "./asked-world";
+import { EVENT_DIFFERS, EVENT_REBUILT } from "../../../core/events.ts";
+import { DONE, STATE_DIFFERS } from "../../../core/reasons.ts";
+import type { Member } from "../../../core/replica/member.ts";
+import { PeerRow } from "../../../core/replica/status/peer-row.ts";
+import { HELLO_FLAG } from "../../../core/wire/frame.ts";
+import { PEER_DIFFERENCE, PEER_ID } from "../../../core/wire/status.ts";
+import { flipValue } from "../../../sim/faults/memory-strikes.ts";
+import { type SimulatedNode, World } from "../../../sim/world/world.ts";
+import { SimulatedClient } from "../client/simulated-client.ts";
+import { ask, OPTIONS, started } from "./asked-world.ts";
 
 /** Leaders start a comparison at this interval; differences are resolved soon after. */
 export const PERIOD_MS = 12_000;

@@ -3,19 +3,19 @@
  * configurations. No datagram breaks an assertion, and the node can always restart from its flash.
  */
 import assert from "node:assert/strict";
-import { crc32c } from "../../../core/bytes";
-import { Configuration, ROLE_LEARNER, ROLE_VOTER, ROLE_WITNESS } from "../../../core/configuration";
-import { ENTRY_CONFIGURATION } from "../../../core/entry";
-import { PROFILE_S } from "../../../core/limits";
-import { APPEND_RESPONSE, APPEND_RESPONSE_INDEX } from "../../../core/raft/data/messages";
-import { firstFingerprint } from "../../../core/replica/format";
-import { HEADER_BYTES_MAX } from "../../../core/replica/snapshot/head";
-import { SnapshotWriter } from "../../../core/replica/snapshot/writer";
-import { Store } from "../../../core/store/store";
-import { ConfigurationCodec } from "../../../core/wire/configuration";
-import { LAYOUTS } from "../../../core/wire/schema";
-import { Random } from "../../../sim/random";
-import { entry, LoneFollower, noOp, put, register } from "./lone-follower";
+import { crc32c } from "../../../core/bytes.ts";
+import { Configuration, ROLE_LEARNER, ROLE_VOTER, ROLE_WITNESS } from "../../../core/configuration.ts";
+import { ENTRY_CONFIGURATION } from "../../../core/entry.ts";
+import { PROFILE_S } from "../../../core/limits.ts";
+import { APPEND_RESPONSE, APPEND_RESPONSE_INDEX } from "../../../core/raft/data/messages.ts";
+import { firstFingerprint } from "../../../core/replica/format.ts";
+import { HEADER_BYTES_MAX } from "../../../core/replica/snapshot/head.ts";
+import { SnapshotWriter } from "../../../core/replica/snapshot/writer.ts";
+import { Store } from "../../../core/store/store.ts";
+import { ConfigurationCodec } from "../../../core/wire/configuration.ts";
+import { LAYOUTS } from "../../../core/wire/schema.ts";
+import { Random } from "../../../sim/random.ts";
+import { entry, LoneFollower, noOp, put, register } from "./lone-follower.ts";
 
 const FLASH = 256 * 1024;
 

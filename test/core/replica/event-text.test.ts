@@ -1,11 +1,11 @@
 /** The events of the Trace port as text. */
 import assert from "node:assert/strict";
-import * as events from "../../../core/events";
-import { APPEND_REQUEST } from "../../../core/raft/data/messages";
-import { CANDIDATE, FOLLOWER, LEADER, STEP_DOWN_QUORUM } from "../../../core/raft/data/role";
-import { COMMITTED_ENTRY, SECOND_LEADER } from "../../../core/raft/rules/credibility";
-import { STATE_DIFFERS, TRANSFER_TIMEOUT } from "../../../core/reasons";
-import { eventText } from "../../../core/text/event-text";
+import * as events from "../../../core/events.ts";
+import { APPEND_REQUEST } from "../../../core/raft/data/messages.ts";
+import { CANDIDATE, FOLLOWER, LEADER, STEP_DOWN_QUORUM } from "../../../core/raft/data/role.ts";
+import { COMMITTED_ENTRY, SECOND_LEADER } from "../../../core/raft/rules/credibility.ts";
+import { STATE_DIFFERS, TRANSFER_TIMEOUT } from "../../../core/reasons.ts";
+import { eventText } from "../../../core/text/event-text.ts";
 
 const IDS = [1, 2, 4];
 

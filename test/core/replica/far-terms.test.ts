@@ -3,15 +3,15 @@
  * and no forged datagram moves a node to a far term.
  */
 import assert from "node:assert/strict";
-import { Configuration, ROLE_LEARNER } from "../../../core/configuration";
-import { DATAGRAM_BYTES, limitsFingerprint, PROFILE_S } from "../../../core/limits";
-import { COLUMNS_MAX, VOTE_RESPONSE } from "../../../core/raft/data/messages";
-import { firstFingerprint } from "../../../core/replica/format";
-import { Codec } from "../../../core/wire/codec";
-import { BODY_OFFSET, Frame } from "../../../core/wire/frame";
-import { CALM } from "../../../sim/options/links";
-import { CLUSTER_HIGH, CLUSTER_LOW, PORT, type SimulatedNode, World } from "../../../sim/world/world";
-import { readyJournal } from "../journal/ready";
+import { Configuration, ROLE_LEARNER } from "../../../core/configuration.ts";
+import { DATAGRAM_BYTES, limitsFingerprint, PROFILE_S } from "../../../core/limits.ts";
+import { COLUMNS_MAX, VOTE_RESPONSE } from "../../../core/raft/data/messages.ts";
+import { firstFingerprint } from "../../../core/replica/format.ts";
+import { Codec } from "../../../core/wire/codec.ts";
+import { BODY_OFFSET, Frame } from "../../../core/wire/frame.ts";
+import { CALM } from "../../../sim/options/links.ts";
+import { CLUSTER_HIGH, CLUSTER_LOW, PORT, type SimulatedNode, World } from "../../../sim/world/world.ts";
+import { readyJournal } from "../journal/ready.ts";
 
 const TERM = 5_000_000;
 const OPTIONS = { seed: 1, limits: PROFILE_S, flashBytes: 256 * 1024, network: CALM };

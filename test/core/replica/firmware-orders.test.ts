@@ -1,15 +1,15 @@
 /** A whole node takes the orders of an update from a client. test/boards/update.test.ts has real slots. */
 import assert from "node:assert/strict";
-import { Client } from "../../../core/client/client";
-import { BOARD_CLIENT_LIMITS } from "../../../core/client/limits";
-import { update } from "../../../core/client/node-calls";
-import { Configuration, ROLE_VOTER } from "../../../core/configuration";
-import { DATAGRAM_BYTES, PROFILE_S } from "../../../core/limits";
-import { type Firmware, PHASE_CONFIRMED, PHASE_ON_TRIAL, PHASE_RESTARTING } from "../../../core/ports";
-import { BAD_REQUEST, CONFLICT, DONE, NO_SPACE } from "../../../core/reasons";
-import { Replica } from "../../../core/replica/replica";
-import { ClientSeal } from "../../../core/secure/client-seal";
-import { clientKey } from "../../../core/secure/keys";
+import { Client } from "../../../core/client/client.ts";
+import { BOARD_CLIENT_LIMITS } from "../../../core/client/limits.ts";
+import { update } from "../../../core/client/node-calls.ts";
+import { Configuration, ROLE_VOTER } from "../../../core/configuration.ts";
+import { DATAGRAM_BYTES, PROFILE_S } from "../../../core/limits.ts";
+import { type Firmware, PHASE_CONFIRMED, PHASE_ON_TRIAL, PHASE_RESTARTING } from "../../../core/ports.ts";
+import { BAD_REQUEST, CONFLICT, DONE, NO_SPACE } from "../../../core/reasons.ts";
+import { Replica } from "../../../core/replica/replica.ts";
+import { ClientSeal } from "../../../core/secure/client-seal.ts";
+import { clientKey } from "../../../core/secure/keys.ts";
 import {
 	UPDATE_BEGIN,
 	UPDATE_CONFIRM,
@@ -17,11 +17,11 @@ import {
 	UPDATE_REJECT,
 	UPDATE_REVERT,
 	UPDATE_WRITE,
-} from "../../../core/wire/client-messages";
-import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
-import { NodeEntropy } from "../../../platform/node/drivers/entropy";
-import { formattedImage, ImageFlash } from "../../../platform/node/member/image";
-import { encode } from "../cbor-x";
+} from "../../../core/wire/client-messages.ts";
+import { NODE_CIPHER } from "../../../platform/node/drivers/cipher.ts";
+import { NodeEntropy } from "../../../platform/node/drivers/entropy.ts";
+import { formattedImage, ImageFlash } from "../../../platform/node/member/image.ts";
+import { encode } from "../cbor-x.ts";
 
 const IDENTITY = { clusterHigh: 1, clusterLow: 2, id: 1, incarnation: 1 };
 const SECRET = { id: 1, bytes: new Uint8Array(32).fill(7) };

@@ -1,12 +1,12 @@
 /** Faults of docs/internals/flash-faults.md that only whole replicas can survive, each with its outcome. */
 import assert from "node:assert/strict";
-import { crc32c } from "../../../core/bytes";
-import { EVENT_DIFFERS } from "../../../core/events";
-import { RECORD_HEADER_BYTES } from "../../../core/journal/medium/layout";
-import { OLD_IMAGE } from "../../../core/journal/status";
-import { recordsOf } from "../../../sim/faults/rot-strikes";
-import { followerOf, leaderOf } from "./asked-world";
-import { Compared, hashOf, memberOf, PERIOD_MS } from "./compared";
+import { crc32c } from "../../../core/bytes.ts";
+import { EVENT_DIFFERS } from "../../../core/events.ts";
+import { RECORD_HEADER_BYTES } from "../../../core/journal/medium/layout.ts";
+import { OLD_IMAGE } from "../../../core/journal/status.ts";
+import { recordsOf } from "../../../sim/faults/rot-strikes.ts";
+import { followerOf, leaderOf } from "./asked-world.ts";
+import { Compared, hashOf, memberOf, PERIOD_MS } from "./compared.ts";
 
 describe("a cluster", () => {
 	it("keeps its leader while an erase on it takes 400 ms", () => {

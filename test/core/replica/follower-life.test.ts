@@ -5,7 +5,7 @@
  * or by a snapshot.
  */
 import assert from "node:assert/strict";
-import { type Limits, PROFILE_S } from "../../../core/limits";
+import { type Limits, PROFILE_S } from "../../../core/limits.ts";
 import {
 	APPEND_ACCEPTED,
 	APPEND_CONFLICT,
@@ -14,12 +14,12 @@ import {
 	APPEND_RESPONSE_INDEX,
 	APPEND_RESPONSE_STATUS,
 	TERM,
-} from "../../../core/raft/data/messages";
-import { NEVER, type Tear } from "../../../sim/flash/memory-flash";
-import { Random } from "../../../sim/random";
-import { cases, IS_QUICK } from "../../cases";
-import { History, type Snapshot } from "./history";
-import { LoneFollower } from "./lone-follower";
+} from "../../../core/raft/data/messages.ts";
+import { NEVER, type Tear } from "../../../sim/flash/memory-flash.ts";
+import { Random } from "../../../sim/random.ts";
+import { cases, IS_QUICK } from "../../cases.ts";
+import { History, type Snapshot } from "./history.ts";
+import { LoneFollower } from "./lone-follower.ts";
 
 const ENTRIES_BYTES = 1300;
 const SECTOR_BYTES = 4096;

@@ -2,7 +2,7 @@
  * The HELLO handshake alone: what a node learns from a question and an answer, and how many datagrams one can cause.
  */
 import assert from "node:assert/strict";
-import { DATAGRAM_BYTES, limitsFingerprint, PROFILE_M } from "../../../core/limits";
+import { DATAGRAM_BYTES, limitsFingerprint, PROFILE_M } from "../../../core/limits.ts";
 import {
 	HELLO,
 	HELLO_ADDRESS_BYTES,
@@ -15,13 +15,13 @@ import {
 	HELLO_PURPOSE,
 	Message,
 	QUIET_RESPONSE,
-} from "../../../core/raft/data/messages";
-import { firstFingerprint } from "../../../core/replica/format";
-import { Codec } from "../../../core/wire/codec";
-import { BODY_OFFSET, Frame, HELLO_FLAG, TAG_BYTES } from "../../../core/wire/frame";
-import { CALM } from "../../../sim/options/links";
-import type { SimulatedNetwork } from "../../../sim/world/network";
-import { BASE_ADDRESS, CLUSTER_HIGH, CLUSTER_LOW, PORT, type SimulatedNode, World } from "../../../sim/world/world";
+} from "../../../core/raft/data/messages.ts";
+import { firstFingerprint } from "../../../core/replica/format.ts";
+import { Codec } from "../../../core/wire/codec.ts";
+import { BODY_OFFSET, Frame, HELLO_FLAG, TAG_BYTES } from "../../../core/wire/frame.ts";
+import { CALM } from "../../../sim/options/links.ts";
+import type { SimulatedNetwork } from "../../../sim/world/network.ts";
+import { BASE_ADDRESS, CLUSTER_HIGH, CLUSTER_LOW, PORT, type SimulatedNode, World } from "../../../sim/world/world.ts";
 
 /** An address that no board has. */
 const ELSEWHERE = BASE_ADDRESS + 200;

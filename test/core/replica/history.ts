@@ -3,16 +3,16 @@
  * committed entry (figure 3). Other entries may be lost with a leader. A naive twin of the state machine computes the
  * state after each committed index.
  */
-import type { Configuration } from "../../../core/configuration";
-import { ENTRY_HEADER_BYTES, entryLength, entryTerm, entryType } from "../../../core/entry";
-import type { Limits } from "../../../core/limits";
-import { firstFingerprint } from "../../../core/replica/format";
-import { CONFIGURATION_BYTES_MAX } from "../../../core/replica/snapshot/head";
-import { SnapshotWriter } from "../../../core/replica/snapshot/writer";
-import { Store } from "../../../core/store/store";
-import { ConfigurationCodec } from "../../../core/wire/configuration";
-import type { Random } from "../../../sim/random";
-import { noOp, put, register } from "./lone-follower";
+import type { Configuration } from "../../../core/configuration.ts";
+import { ENTRY_HEADER_BYTES, entryLength, entryTerm, entryType } from "../../../core/entry.ts";
+import type { Limits } from "../../../core/limits.ts";
+import { firstFingerprint } from "../../../core/replica/format.ts";
+import { CONFIGURATION_BYTES_MAX } from "../../../core/replica/snapshot/head.ts";
+import { SnapshotWriter } from "../../../core/replica/snapshot/writer.ts";
+import { Store } from "../../../core/store/store.ts";
+import { ConfigurationCodec } from "../../../core/wire/configuration.ts";
+import type { Random } from "../../../sim/random.ts";
+import { noOp, put, register } from "./lone-follower.ts";
 
 export interface Snapshot {
 	/** Index, term, size and hash, as in a SNAPSHOT_REQUEST. */

@@ -1,16 +1,16 @@
 /** A write whose datagram arrives after it has timed out or was refused. */
 import assert from "node:assert/strict";
-import { FENCED } from "../../../core/client/call";
-import { HIGHEST_LEVEL, OPENINGS_LEVEL, OPERATIONS_LEVEL } from "../../../core/level";
-import { PROFILE_S } from "../../../core/limits";
-import { FIRST_LEVEL } from "../../../core/raft/data/levels";
-import { DONE, NO_SPACE, OUTCOME_UNKNOWN } from "../../../core/reasons";
-import { CLIENT_ID, RECEIVER_AT } from "../../../core/wire/frame";
-import { Guest, OWNER, type Verb } from "../../../sim/rights/guest";
-import { put } from "../../../sim/rights/verbs";
-import { World } from "../../../sim/world/world";
-import { leaderOf, OPTIONS, started } from "./asked-world";
-import { memberOf } from "./compared";
+import { FENCED } from "../../../core/client/call.ts";
+import { HIGHEST_LEVEL, OPENINGS_LEVEL, OPERATIONS_LEVEL } from "../../../core/level.ts";
+import { PROFILE_S } from "../../../core/limits.ts";
+import { FIRST_LEVEL } from "../../../core/raft/data/levels.ts";
+import { DONE, NO_SPACE, OUTCOME_UNKNOWN } from "../../../core/reasons.ts";
+import { CLIENT_ID, RECEIVER_AT } from "../../../core/wire/frame.ts";
+import { Guest, OWNER, type Verb } from "../../../sim/rights/guest.ts";
+import { put } from "../../../sim/rights/verbs.ts";
+import { World } from "../../../sim/world/world.ts";
+import { leaderOf, OPTIONS, started } from "./asked-world.ts";
+import { memberOf } from "./compared.ts";
 
 const close: Verb = (client, call) => client.close(call);
 

@@ -1,13 +1,13 @@
 /** Orders about leadership, from a client to whole replicas. */
 import assert from "node:assert/strict";
-import { drain, transfer } from "../../../core/client/node-calls";
-import { STEP_DOWN_TRANSFER } from "../../../core/raft/data/role";
-import { nextDrainOrder } from "../../../core/raft/hand-over";
-import { CONFLICT, DONE, NOT_A_VOTER } from "../../../core/reasons";
-import { STATUS_DRAIN_ORDER, STATUS_DRAINING, STATUS_STEP_DOWN, STATUS_TRANSFER } from "../../../core/wire/status";
-import { type SimulatedNode, World } from "../../../sim/world/world";
-import { type SimulatedAnswer, SimulatedClient } from "../client/simulated-client";
-import { ask, askNode, followerOf, leaderOf, OPTIONS, started, statusOf } from "./asked-world";
+import { drain, transfer } from "../../../core/client/node-calls.ts";
+import { STEP_DOWN_TRANSFER } from "../../../core/raft/data/role.ts";
+import { nextDrainOrder } from "../../../core/raft/hand-over.ts";
+import { CONFLICT, DONE, NOT_A_VOTER } from "../../../core/reasons.ts";
+import { STATUS_DRAIN_ORDER, STATUS_DRAINING, STATUS_STEP_DOWN, STATUS_TRANSFER } from "../../../core/wire/status.ts";
+import { type SimulatedNode, World } from "../../../sim/world/world.ts";
+import { type SimulatedAnswer, SimulatedClient } from "../client/simulated-client.ts";
+import { ask, askNode, followerOf, leaderOf, OPTIONS, started, statusOf } from "./asked-world.ts";
 
 describe("leadership of whole replicas", () => {
 	it("moves to each member in turn by transfers, and no write fails", () => {

@@ -1,13 +1,13 @@
 /** Holders of leases while leaders are cut off, stopped, restarted and told to hand over, with clocks that err. */
 import assert from "node:assert/strict";
-import { DRIFT_PER_MILLE, NOBODY } from "../../../core/configuration";
-import { NO_CALL } from "../../../core/raft/data/proposals";
-import { transferLeadership } from "../../../core/raft/rules/transfer";
-import { Holders } from "../../../sim/actors/holders";
-import { Random } from "../../../sim/random";
-import { NO_SERVICES } from "../../../sim/world/services";
-import { type SimulatedNode, type Watcher, World } from "../../../sim/world/world";
-import { cut, OPTIONS, started } from "./asked-world";
+import { DRIFT_PER_MILLE, NOBODY } from "../../../core/configuration.ts";
+import { NO_CALL } from "../../../core/raft/data/proposals.ts";
+import { transferLeadership } from "../../../core/raft/rules/transfer.ts";
+import { Holders } from "../../../sim/actors/holders.ts";
+import { Random } from "../../../sim/random.ts";
+import { NO_SERVICES } from "../../../sim/world/services.ts";
+import { type SimulatedNode, type Watcher, World } from "../../../sim/world/world.ts";
+import { cut, OPTIONS, started } from "./asked-world.ts";
 
 const MINUTES = 6;
 

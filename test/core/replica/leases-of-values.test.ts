@@ -1,14 +1,14 @@
 /** The leases of values with a time to live, while leaders come and go (core/replica/kv/lease-clock.ts). */
 import assert from "node:assert/strict";
-import { keepAlive } from "../../../core/client/leases";
-import { NO_CALL } from "../../../core/raft/data/proposals";
-import { DONE } from "../../../core/reasons";
-import type { Member } from "../../../core/replica/member";
-import { Random } from "../../../sim/random";
-import { type SimulatedNode, World } from "../../../sim/world/world";
-import { SimulatedClient } from "../client/simulated-client";
-import { ask, cut, leaderOf, OPTIONS, started } from "./asked-world";
-import { Grants } from "./leasing-world";
+import { keepAlive } from "../../../core/client/leases.ts";
+import { NO_CALL } from "../../../core/raft/data/proposals.ts";
+import { DONE } from "../../../core/reasons.ts";
+import type { Member } from "../../../core/replica/member.ts";
+import { Random } from "../../../sim/random.ts";
+import { type SimulatedNode, World } from "../../../sim/world/world.ts";
+import { SimulatedClient } from "../client/simulated-client.ts";
+import { ask, cut, leaderOf, OPTIONS, started } from "./asked-world.ts";
+import { Grants } from "./leasing-world.ts";
 
 const OUTAGE_MS = 4000;
 

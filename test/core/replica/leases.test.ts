@@ -1,18 +1,18 @@
 /** Leases of whole replicas: how long they live, and who may end them. */
 import assert from "node:assert/strict";
-import { readIntegers } from "../../../core/bytes";
-import { keepAlive, leases, timeToLive } from "../../../core/client/leases";
-import { type Configuration, DRIFT_PER_MILLE } from "../../../core/configuration";
-import { CANDIDATE, LEADER } from "../../../core/raft/data/role";
-import { DONE, KEY_NOT_FOUND, LEASE_NOT_FOUND } from "../../../core/reasons";
-import { LeaseClock, WAITS } from "../../../core/replica/kv/lease-clock";
-import { LEASE_COLUMNS } from "../../../core/replica/kv/lease-reads";
-import type { Member } from "../../../core/replica/member";
-import { PAGE_PAIR, PageReader } from "../../../core/wire/page";
-import { type SimulatedNode, World } from "../../../sim/world/world";
-import { type SimulatedAnswer, SimulatedClient } from "../client/simulated-client";
-import { ask, cut, leaderOf, OPTIONS, started } from "./asked-world";
-import { Grants } from "./leasing-world";
+import { readIntegers } from "../../../core/bytes.ts";
+import { keepAlive, leases, timeToLive } from "../../../core/client/leases.ts";
+import { type Configuration, DRIFT_PER_MILLE } from "../../../core/configuration.ts";
+import { CANDIDATE, LEADER } from "../../../core/raft/data/role.ts";
+import { DONE, KEY_NOT_FOUND, LEASE_NOT_FOUND } from "../../../core/reasons.ts";
+import { LeaseClock, WAITS } from "../../../core/replica/kv/lease-clock.ts";
+import { LEASE_COLUMNS } from "../../../core/replica/kv/lease-reads.ts";
+import type { Member } from "../../../core/replica/member.ts";
+import { PAGE_PAIR, PageReader } from "../../../core/wire/page.ts";
+import { type SimulatedNode, World } from "../../../sim/world/world.ts";
+import { type SimulatedAnswer, SimulatedClient } from "../client/simulated-client.ts";
+import { ask, cut, leaderOf, OPTIONS, started } from "./asked-world.ts";
+import { Grants } from "./leasing-world.ts";
 
 const TTL = 10;
 /** The margin for clocks that err by a hundredth each, and a turn of the leader and an entry after it. */

@@ -1,9 +1,9 @@
 /** A simulated world of whole replicas in which one session grants leases and attaches keys to them. */
 import assert from "node:assert/strict";
-import { type Command, GRANT, PUT_LEASED, REGISTER, REVOKE } from "../../../core/command";
-import type { World } from "../../../sim/world/world";
-import { encode } from "../store/machine";
-import { leaderOf } from "./asked-world";
+import { type Command, GRANT, PUT_LEASED, REGISTER, REVOKE } from "../../../core/command.ts";
+import type { World } from "../../../sim/world/world.ts";
+import { encode } from "../store/machine.ts";
+import { leaderOf } from "./asked-world.ts";
 
 /** Commands through the leader's own door, so that a test knows the millisecond at which each was applied. */
 export class Grants {

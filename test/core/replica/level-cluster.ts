@@ -1,10 +1,10 @@
 /** Whole replicas whose builds and level a test changes. */
 import assert from "node:assert/strict";
-import { Configuration, NOBODY } from "../../../core/configuration";
-import { type Limits, PROFILE_S } from "../../../core/limits";
-import { CALM } from "../../../sim/options/links";
-import { NEXT_BUILD, NEXT_ENTRY } from "../../../sim/world/builds";
-import { PORT, type SimulatedNode, World, type WorldOptions } from "../../../sim/world/world";
+import { Configuration, NOBODY } from "../../../core/configuration.ts";
+import { type Limits, PROFILE_S } from "../../../core/limits.ts";
+import { CALM } from "../../../sim/options/links.ts";
+import { NEXT_BUILD, NEXT_ENTRY } from "../../../sim/world/builds.ts";
+import { PORT, type SimulatedNode, World, type WorldOptions } from "../../../sim/world/world.ts";
 
 export const SMALL: Limits = { ...PROFILE_S, snapshotEvery: PROFILE_S.logEntries };
 

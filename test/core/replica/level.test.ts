@@ -3,21 +3,21 @@
  * that cannot read what the others write stops with a named error and leaves its flash unchanged.
  */
 import assert from "node:assert/strict";
-import { Configuration, ROLE_LEARNER } from "../../../core/configuration";
-import { ENTRY_CONFIGURATION } from "../../../core/entry";
-import { LEVEL_NOT_SPOKEN as LEVEL_STATUS, READY, statusName } from "../../../core/journal/status";
-import { PROFILE_S } from "../../../core/limits";
-import { APPEND_RESPONSE } from "../../../core/raft/data/messages";
-import { DONE, LEVEL_LOWERED, LEVEL_NOT_SPOKEN } from "../../../core/reasons";
-import { PeerRow } from "../../../core/replica/status/peer-row";
-import { ConfigurationCodec } from "../../../core/wire/configuration";
-import { DROP_CBOR, DROP_KIND } from "../../../core/wire/drops";
-import { PEER_ID, PEER_LEVEL } from "../../../core/wire/status";
-import { NEXT_BUILD, NEXT_ENTRY, NEXT_LEVEL } from "../../../sim/world/builds";
-import { PORT } from "../../../sim/world/world";
-import { readyJournal } from "../journal/ready";
-import { Cluster, SMALL } from "./level-cluster";
-import { entry, LoneFollower, noOp } from "./lone-follower";
+import { Configuration, ROLE_LEARNER } from "../../../core/configuration.ts";
+import { ENTRY_CONFIGURATION } from "../../../core/entry.ts";
+import { LEVEL_NOT_SPOKEN as LEVEL_STATUS, READY, statusName } from "../../../core/journal/status.ts";
+import { PROFILE_S } from "../../../core/limits.ts";
+import { APPEND_RESPONSE } from "../../../core/raft/data/messages.ts";
+import { DONE, LEVEL_LOWERED, LEVEL_NOT_SPOKEN } from "../../../core/reasons.ts";
+import { PeerRow } from "../../../core/replica/status/peer-row.ts";
+import { ConfigurationCodec } from "../../../core/wire/configuration.ts";
+import { DROP_CBOR, DROP_KIND } from "../../../core/wire/drops.ts";
+import { PEER_ID, PEER_LEVEL } from "../../../core/wire/status.ts";
+import { NEXT_BUILD, NEXT_ENTRY, NEXT_LEVEL } from "../../../sim/world/builds.ts";
+import { PORT } from "../../../sim/world/world.ts";
+import { readyJournal } from "../journal/ready.ts";
+import { Cluster, SMALL } from "./level-cluster.ts";
+import { entry, LoneFollower, noOp } from "./lone-follower.ts";
 
 describe("levels of whole replicas", () => {
 	it("are raised once all members are updated, one after the other, and are never lowered", () => {

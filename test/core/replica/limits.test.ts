@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
-import { Configuration, ROLE_VOTER } from "../../../core/configuration";
-import { openJournal } from "../../../core/journal/boot/open";
-import type { Journal } from "../../../core/journal/journal";
-import { MEMBER_LIMIT, READY, statusName } from "../../../core/journal/status";
-import { type Limits, PROFILE_M } from "../../../core/limits";
-import { BUILD } from "../../../core/raft/data/levels";
-import { formatNode } from "../../../core/replica/format";
-import { judgeJournal } from "../../../core/replica/snapshot/level-check";
-import { MemoryFlash } from "../../../sim/flash/memory-flash";
+import { Configuration, ROLE_VOTER } from "../../../core/configuration.ts";
+import { openJournal } from "../../../core/journal/boot/open.ts";
+import type { Journal } from "../../../core/journal/journal.ts";
+import { MEMBER_LIMIT, READY, statusName } from "../../../core/journal/status.ts";
+import { type Limits, PROFILE_M } from "../../../core/limits.ts";
+import { BUILD } from "../../../core/raft/data/levels.ts";
+import { formatNode } from "../../../core/replica/format.ts";
+import { judgeJournal } from "../../../core/replica/snapshot/level-check.ts";
+import { MemoryFlash } from "../../../sim/flash/memory-flash.ts";
 
 const IDENTITY = { clusterHigh: 1, clusterLow: 2, id: 1, incarnation: 1 };
 

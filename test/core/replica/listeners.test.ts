@@ -1,13 +1,13 @@
 /** How soon a watch or a read at a follower learns of a commit, and what that costs. */
 import assert from "node:assert/strict";
-import { LOCAL } from "../../../core/client/node-calls";
-import { Watch } from "../../../core/client/watch";
-import { DONE } from "../../../core/reasons";
-import { CALM } from "../../../sim/options/links";
-import { ClientEnd } from "../../../sim/world/client-end";
-import { World, type WorldOptions } from "../../../sim/world/world";
-import { SimulatedClient } from "../client/simulated-client";
-import { ask, askNode, followerOf, get, key, leaderOf, OPTIONS, started } from "./asked-world";
+import { LOCAL } from "../../../core/client/node-calls.ts";
+import { Watch } from "../../../core/client/watch.ts";
+import { DONE } from "../../../core/reasons.ts";
+import { CALM } from "../../../sim/options/links.ts";
+import { ClientEnd } from "../../../sim/world/client-end.ts";
+import { World, type WorldOptions } from "../../../sim/world/world.ts";
+import { SimulatedClient } from "../client/simulated-client.ts";
+import { ask, askNode, followerOf, get, key, leaderOf, OPTIONS, started } from "./asked-world.ts";
 
 const TRIP_MS = 3;
 

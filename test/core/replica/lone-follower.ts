@@ -3,11 +3,11 @@
  * the follower receives and in which order.
  */
 import assert from "node:assert/strict";
-import { Command, PUT, REGISTER } from "../../../core/command";
-import { Configuration, ROLE_VOTER } from "../../../core/configuration";
-import { ENTRY_COMMAND, ENTRY_HEADER_BYTES, ENTRY_NO_OP, writeEntryHeader } from "../../../core/entry";
-import { HIGHEST_LEVEL } from "../../../core/level";
-import { DATAGRAM_BYTES, type Limits, limitsFingerprint } from "../../../core/limits";
+import { Command, PUT, REGISTER } from "../../../core/command.ts";
+import { Configuration, ROLE_VOTER } from "../../../core/configuration.ts";
+import { ENTRY_COMMAND, ENTRY_HEADER_BYTES, ENTRY_NO_OP, writeEntryHeader } from "../../../core/entry.ts";
+import { HIGHEST_LEVEL } from "../../../core/level.ts";
+import { DATAGRAM_BYTES, type Limits, limitsFingerprint } from "../../../core/limits.ts";
 import {
 	APPEND_REQUEST,
 	COLUMNS_MAX,
@@ -19,16 +19,16 @@ import {
 	Message,
 	RECEIVED_COLUMNS_MAX,
 	SNAPSHOT_REQUEST,
-} from "../../../core/raft/data/messages";
-import { firstFingerprint, formatNode } from "../../../core/replica/format";
-import type { Member } from "../../../core/replica/member";
-import { Replica } from "../../../core/replica/replica";
-import { Codec } from "../../../core/wire/codec";
-import { ACCEPTED } from "../../../core/wire/drops";
-import { BODY_OFFSET, Frame } from "../../../core/wire/frame";
-import { portsWith } from "../../../sim/bench/node";
-import { MemoryFlash } from "../../../sim/flash/memory-flash";
-import { SimulatedNetwork } from "../../../sim/world/network";
+} from "../../../core/raft/data/messages.ts";
+import { firstFingerprint, formatNode } from "../../../core/replica/format.ts";
+import type { Member } from "../../../core/replica/member.ts";
+import { Replica } from "../../../core/replica/replica.ts";
+import { Codec } from "../../../core/wire/codec.ts";
+import { ACCEPTED } from "../../../core/wire/drops.ts";
+import { BODY_OFFSET, Frame } from "../../../core/wire/frame.ts";
+import { portsWith } from "../../../sim/bench/node.ts";
+import { MemoryFlash } from "../../../sim/flash/memory-flash.ts";
+import { SimulatedNetwork } from "../../../sim/world/network.ts";
 
 /** A row that the follower sent. */
 export interface Answer {

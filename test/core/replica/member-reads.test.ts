@@ -1,16 +1,16 @@
 /** Reads at any member, by a client of whole replicas. */
 
 import assert from "node:assert/strict";
-import { LINEARIZABLE, LOCAL, rangeFrom } from "../../../core/client/node-calls";
-import type { Configuration } from "../../../core/configuration";
-import { CANDIDATE, LEADER } from "../../../core/raft/data/role";
-import { heldSinceMs } from "../../../core/raft/rules/lease";
-import { DONE, KEY_NOT_FOUND, REVISION_NOT_REACHED, UNREACHABLE } from "../../../core/reasons";
-import { AGE_UNKNOWN } from "../../../core/wire/client-messages";
-import { STATUS_LEADER_AGE_MS } from "../../../core/wire/status";
-import { World } from "../../../sim/world/world";
-import { type SimulatedAnswer, SimulatedClient } from "../client/simulated-client";
-import { ask, askNode, cut, followerOf, get, key, leaderOf, OPTIONS, started, statusOf } from "./asked-world";
+import { LINEARIZABLE, LOCAL, rangeFrom } from "../../../core/client/node-calls.ts";
+import type { Configuration } from "../../../core/configuration.ts";
+import { CANDIDATE, LEADER } from "../../../core/raft/data/role.ts";
+import { heldSinceMs } from "../../../core/raft/rules/lease.ts";
+import { DONE, KEY_NOT_FOUND, REVISION_NOT_REACHED, UNREACHABLE } from "../../../core/reasons.ts";
+import { AGE_UNKNOWN } from "../../../core/wire/client-messages.ts";
+import { STATUS_LEADER_AGE_MS } from "../../../core/wire/status.ts";
+import { World } from "../../../sim/world/world.ts";
+import { type SimulatedAnswer, SimulatedClient } from "../client/simulated-client.ts";
+import { ask, askNode, cut, followerOf, get, key, leaderOf, OPTIONS, started, statusOf } from "./asked-world.ts";
 
 const LEASE_MS = 1000;
 

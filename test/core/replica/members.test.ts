@@ -3,15 +3,15 @@
  * one is replaced, and each board in turn is renewed. The committed configuration survives a restart of all boards.
  */
 import assert from "node:assert/strict";
-import { Command, REGISTER } from "../../../core/command";
-import { Configuration, NOBODY, ROLE_LEARNER, ROLE_NONE, ROLE_VOTER } from "../../../core/configuration";
-import { DATAGRAM_BYTES, type Limits, PROFILE_M } from "../../../core/limits";
-import { NO_CALL } from "../../../core/raft/data/proposals";
-import { transferLeadership } from "../../../core/raft/rules/transfer";
-import { CHANGE_UNDER_WAY, CONFLICT, DONE, NOT_CAUGHT_UP, NOT_LEADER } from "../../../core/reasons";
-import type { Replica } from "../../../core/replica/replica";
-import { loadSnapshot } from "../../../core/replica/snapshot/load";
-import { Store } from "../../../core/store/store";
+import { Command, REGISTER } from "../../../core/command.ts";
+import { Configuration, NOBODY, ROLE_LEARNER, ROLE_NONE, ROLE_VOTER } from "../../../core/configuration.ts";
+import { DATAGRAM_BYTES, type Limits, PROFILE_M } from "../../../core/limits.ts";
+import { NO_CALL } from "../../../core/raft/data/proposals.ts";
+import { transferLeadership } from "../../../core/raft/rules/transfer.ts";
+import { CHANGE_UNDER_WAY, CONFLICT, DONE, NOT_CAUGHT_UP, NOT_LEADER } from "../../../core/reasons.ts";
+import type { Replica } from "../../../core/replica/replica.ts";
+import { loadSnapshot } from "../../../core/replica/snapshot/load.ts";
+import { Store } from "../../../core/store/store.ts";
 import {
 	ClientMessage,
 	NONCE_LOW,
@@ -21,15 +21,15 @@ import {
 	REQUEST_NUMBER,
 	REQUEST_OPERATION,
 	RESPONSE_REASON,
-} from "../../../core/wire/client-messages";
-import { Codec } from "../../../core/wire/codec";
-import { ConfigurationCodec } from "../../../core/wire/configuration";
-import { BODY_OFFSET, CLIENT_ID, Frame } from "../../../core/wire/frame";
-import { STATUS_MEMBER_ROLE } from "../../../core/wire/status";
-import { CALM } from "../../../sim/options/links";
-import { BASE_ADDRESS, CLUSTER_HIGH, CLUSTER_LOW, PORT, type SimulatedNode, World } from "../../../sim/world/world";
-import { configurationTextOf } from "../raft/configurations";
-import { hearVoters } from "../raft/heard";
+} from "../../../core/wire/client-messages.ts";
+import { Codec } from "../../../core/wire/codec.ts";
+import { ConfigurationCodec } from "../../../core/wire/configuration.ts";
+import { BODY_OFFSET, CLIENT_ID, Frame } from "../../../core/wire/frame.ts";
+import { STATUS_MEMBER_ROLE } from "../../../core/wire/status.ts";
+import { CALM } from "../../../sim/options/links.ts";
+import { BASE_ADDRESS, CLUSTER_HIGH, CLUSTER_LOW, PORT, type SimulatedNode, World } from "../../../sim/world/world.ts";
+import { configurationTextOf } from "../raft/configurations.ts";
+import { hearVoters } from "../raft/heard.ts";
 
 const SMALL: Limits = { ...PROFILE_M, snapshotEvery: 256, logEntries: 128 };
 const EMPTY = new Uint8Array(0);

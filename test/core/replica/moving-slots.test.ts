@@ -1,15 +1,15 @@
 /** Whole nodes move their snapshot slots from level 2 on, and not before. */
 import assert from "node:assert/strict";
-import { Configuration } from "../../../core/configuration";
-import { ENTRY_CONFIGURATION } from "../../../core/entry";
-import { gapEnd } from "../../../core/journal/slot-moves";
-import { PROFILE_S } from "../../../core/limits";
-import { MOVING_SLOTS_LEVEL } from "../../../core/raft/data/levels";
-import { finishRecovery, prepareRecovery, readSurvivor, type Survivor } from "../../../core/replica/recover";
-import { ConfigurationCodec } from "../../../core/wire/configuration";
-import { WearingNode } from "../../../sim/bench/wear";
-import type { MemoryFlash } from "../../../sim/flash/memory-flash";
-import { entry, LoneFollower, noOp } from "./lone-follower";
+import { Configuration } from "../../../core/configuration.ts";
+import { ENTRY_CONFIGURATION } from "../../../core/entry.ts";
+import { gapEnd } from "../../../core/journal/slot-moves.ts";
+import { PROFILE_S } from "../../../core/limits.ts";
+import { MOVING_SLOTS_LEVEL } from "../../../core/raft/data/levels.ts";
+import { finishRecovery, prepareRecovery, readSurvivor, type Survivor } from "../../../core/replica/recover.ts";
+import { ConfigurationCodec } from "../../../core/wire/configuration.ts";
+import { WearingNode } from "../../../sim/bench/wear.ts";
+import type { MemoryFlash } from "../../../sim/flash/memory-flash.ts";
+import { entry, LoneFollower, noOp } from "./lone-follower.ts";
 
 const LIMITS = { ...PROFILE_S, snapshotEvery: 100 };
 const FLASH_BYTES = 256 * 1024;

@@ -3,16 +3,16 @@
  * flash and by snapshots, and the next leader commits. The leader's peer table names a member that accepts no entries.
  */
 import assert from "node:assert/strict";
-import { Configuration, ROLE_LEARNER } from "../../../core/configuration";
-import { PROFILE_M } from "../../../core/limits";
-import { ENTRIES_BYTES_MAX } from "../../../core/raft/data/paths";
-import { SNAPSHOT } from "../../../core/raft/data/progress";
-import { DONE } from "../../../core/reasons";
-import { PeerRow } from "../../../core/replica/status/peer-row";
-import { PEER_BYTES, PEER_ID, PEER_SILENT_MS, PEER_UNANSWERED } from "../../../core/wire/status";
-import { CALM } from "../../../sim/options/links";
-import { PORT, type SimulatedNode, World } from "../../../sim/world/world";
-import { SimulatedClient } from "../client/simulated-client";
+import { Configuration, ROLE_LEARNER } from "../../../core/configuration.ts";
+import { PROFILE_M } from "../../../core/limits.ts";
+import { ENTRIES_BYTES_MAX } from "../../../core/raft/data/paths.ts";
+import { SNAPSHOT } from "../../../core/raft/data/progress.ts";
+import { DONE } from "../../../core/reasons.ts";
+import { PeerRow } from "../../../core/replica/status/peer-row.ts";
+import { PEER_BYTES, PEER_ID, PEER_SILENT_MS, PEER_UNANSWERED } from "../../../core/wire/status.ts";
+import { CALM } from "../../../sim/options/links.ts";
+import { PORT, type SimulatedNode, World } from "../../../sim/world/world.ts";
+import { SimulatedClient } from "../client/simulated-client.ts";
 
 /** Small enough that the log on flash holds less than a thousand entries. */
 const SMALL_FLASH_BYTES = 192 * 1024;

@@ -1,12 +1,12 @@
 /** The rules of core/replica/placement. Those that need a program are tested in test/application. */
 import assert from "node:assert/strict";
-import { EVENT_TRANSFER_BEGIN } from "../../../core/events";
-import { PROFILE_S } from "../../../core/limits";
-import { startElection, startPreVote } from "../../../core/raft/roles";
-import { repeatVoteRequests } from "../../../core/replica/placement/repeated-votes";
-import { CALM } from "../../../sim/options/links";
-import { type SimulatedNode, World, type WorldOptions } from "../../../sim/world/world";
-import { World as Rafts } from "../raft/world";
+import { EVENT_TRANSFER_BEGIN } from "../../../core/events.ts";
+import { PROFILE_S } from "../../../core/limits.ts";
+import { startElection, startPreVote } from "../../../core/raft/roles.ts";
+import { repeatVoteRequests } from "../../../core/replica/placement/repeated-votes.ts";
+import { CALM } from "../../../sim/options/links.ts";
+import { type SimulatedNode, World, type WorldOptions } from "../../../sim/world/world.ts";
+import { World as Rafts } from "../raft/world.ts";
 
 /** @returns three nodes, the leader first, and the ids of the targets of all transfers */
 function led(options: Partial<WorldOptions>) {

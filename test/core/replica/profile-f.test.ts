@@ -1,9 +1,9 @@
 /** A full node of profile F, with the times of a flash chip. */
 import assert from "node:assert/strict";
-import { PROFILE_F, PROFILE_F_PARTITION_BYTES } from "../../../core/limits";
-import { TimedCluster } from "../../../sim/bench/turns";
-import { CALM } from "../../../sim/options/links";
-import { World } from "../../../sim/world/world";
+import { PROFILE_F, PROFILE_F_PARTITION_BYTES } from "../../../core/limits.ts";
+import { TimedCluster } from "../../../sim/bench/turns.ts";
+import { CALM } from "../../../sim/options/links.ts";
+import { World } from "../../../sim/world/world.ts";
 
 /** Bytes of the records of a full store. */
 const STATE_BYTES = 500_000;

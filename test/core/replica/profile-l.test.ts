@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import { Command, GRANT, PUT, PUT_LEASED, REGISTER } from "../../../core/command";
-import { PROFILE_L } from "../../../core/limits";
-import { DONE, LEASE_LIMIT, NO_SPACE } from "../../../core/reasons";
-import type { Store } from "../../../core/store/store";
-import { CALM } from "../../../sim/options/links";
-import { type SimulatedNode, World } from "../../../sim/world/world";
+import { Command, GRANT, PUT, PUT_LEASED, REGISTER } from "../../../core/command.ts";
+import { PROFILE_L } from "../../../core/limits.ts";
+import { DONE, LEASE_LIMIT, NO_SPACE } from "../../../core/reasons.ts";
+import type { Store } from "../../../core/store/store.ts";
+import { CALM } from "../../../sim/options/links.ts";
+import { type SimulatedNode, World } from "../../../sim/world/world.ts";
 
 const FLASH_BYTES = 16 * 1024 * 1024;
 /** With its key of 6 bytes and the headers, each pair takes 256 bytes: 8,192 of them are 2 MiB. */

@@ -1,12 +1,12 @@
 /** A cluster of an earlier release raises itself to the base level, but never over a member that could not follow. */
 import assert from "node:assert/strict";
-import { ROLE_VOTER } from "../../../core/configuration";
-import { BASE_LEVEL, HIGHEST_LEVEL } from "../../../core/level";
-import { type Firmware, PHASE_CONFIRMED, PHASE_ON_TRIAL } from "../../../core/ports";
-import { BUILD } from "../../../core/raft/data/levels";
-import { DONE } from "../../../core/reasons";
-import { PORT, type SimulatedNode, type WorldOptions } from "../../../sim/world/world";
-import { Cluster } from "./level-cluster";
+import { ROLE_VOTER } from "../../../core/configuration.ts";
+import { BASE_LEVEL, HIGHEST_LEVEL } from "../../../core/level.ts";
+import { type Firmware, PHASE_CONFIRMED, PHASE_ON_TRIAL } from "../../../core/ports.ts";
+import { BUILD } from "../../../core/raft/data/levels.ts";
+import { DONE } from "../../../core/reasons.ts";
+import { PORT, type SimulatedNode, type WorldOptions } from "../../../sim/world/world.ts";
+import { Cluster } from "./level-cluster.ts";
 
 const LOW = 3;
 /** A leader asks again after ten seconds. */

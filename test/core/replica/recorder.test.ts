@@ -1,11 +1,11 @@
 /** What a node records about itself, as a client reads it. */
 import assert from "node:assert/strict";
 import { decodeSequence } from "cbor2";
-import { askNode as question } from "../../../core/client/node-calls";
-import * as EVENTS from "../../../core/events";
-import { SLOT_COLUMNS } from "../../../core/replica/recorder";
-import { eventText } from "../../../core/text/event-text";
-import { OPERATION_METRICS, OPERATION_RECORDS } from "../../../core/wire/client-messages";
+import { askNode as question } from "../../../core/client/node-calls.ts";
+import * as EVENTS from "../../../core/events.ts";
+import { SLOT_COLUMNS } from "../../../core/replica/recorder.ts";
+import { eventText } from "../../../core/text/event-text.ts";
+import { OPERATION_METRICS, OPERATION_RECORDS } from "../../../core/wire/client-messages.ts";
 import {
 	METRIC_COMMITS,
 	METRIC_LEADER_CHANGES,
@@ -15,12 +15,12 @@ import {
 	RINGS,
 	ROW_COLUMNS,
 	WRITE_ROWS,
-} from "../../../core/wire/records";
-import { rowsOf } from "../../../platform/node/client/answers";
-import { type SimulatedNode, World } from "../../../sim/world/world";
-import { SimulatedClient } from "../client/simulated-client";
-import { ask, askNode, followerOf, leaderOf, OPTIONS, started } from "./asked-world";
-import { memberOf } from "./compared";
+} from "../../../core/wire/records.ts";
+import { rowsOf } from "../../../platform/node/client/answers.ts";
+import { type SimulatedNode, World } from "../../../sim/world/world.ts";
+import { SimulatedClient } from "../client/simulated-client.ts";
+import { ask, askNode, followerOf, leaderOf, OPTIONS, started } from "./asked-world.ts";
+import { memberOf } from "./compared.ts";
 
 function cluster() {
 	const world = started(new World({ ...OPTIONS, nodes: 3 }));

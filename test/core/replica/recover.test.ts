@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
-import { Command, PUT, REGISTER } from "../../../core/command";
-import { Configuration, ROLE_VOTER, ROLE_WITNESS } from "../../../core/configuration";
-import { statusName, UNFORMATTED } from "../../../core/journal/status";
-import { PROFILE_M } from "../../../core/limits";
-import { LEADER } from "../../../core/raft/data/role";
-import { DONE } from "../../../core/reasons";
-import { firstFingerprint, formatNode, joiningConfiguration } from "../../../core/replica/format";
+import { Command, PUT, REGISTER } from "../../../core/command.ts";
+import { Configuration, ROLE_VOTER, ROLE_WITNESS } from "../../../core/configuration.ts";
+import { statusName, UNFORMATTED } from "../../../core/journal/status.ts";
+import { PROFILE_M } from "../../../core/limits.ts";
+import { LEADER } from "../../../core/raft/data/role.ts";
+import { DONE } from "../../../core/reasons.ts";
+import { firstFingerprint, formatNode, joiningConfiguration } from "../../../core/replica/format.ts";
 import {
 	finishRecovery,
 	holdsMore,
@@ -13,12 +13,12 @@ import {
 	RECOVERY_STEP,
 	readSurvivor,
 	type Survivor,
-} from "../../../core/replica/recover";
-import { Replica } from "../../../core/replica/replica";
-import { portsWith } from "../../../sim/bench/node";
-import { MemoryFlash } from "../../../sim/flash/memory-flash";
-import { CALM } from "../../../sim/options/links";
-import { type SimulatedNode, World } from "../../../sim/world/world";
+} from "../../../core/replica/recover.ts";
+import { Replica } from "../../../core/replica/replica.ts";
+import { portsWith } from "../../../sim/bench/node.ts";
+import { MemoryFlash } from "../../../sim/flash/memory-flash.ts";
+import { CALM } from "../../../sim/options/links.ts";
+import { type SimulatedNode, World } from "../../../sim/world/world.ts";
 
 const SIZE = 1024 * 1024;
 const NEW = { clusterHigh: 7, clusterLow: 9, id: 1, incarnation: 2 };

@@ -1,18 +1,18 @@
 /** Clients that come and go, at whole members (docs/internals/design.md#sessions). */
 import assert from "node:assert/strict";
-import type { Call } from "../../../core/client/call";
-import { OPENINGS_LEVEL, OPERATIONS_LEVEL } from "../../../core/level";
-import { PROFILE_S } from "../../../core/limits";
-import { FIRST_LEVEL } from "../../../core/raft/data/levels";
-import { BUSY, DONE, isRefusal, OUTCOME_UNKNOWN, SESSION_LIMIT } from "../../../core/reasons";
-import { type CrowdOptions, runCrowd } from "../../../sim/rights/crowd";
-import { Guest, OWNER, type Verb } from "../../../sim/rights/guest";
-import { put } from "../../../sim/rights/verbs";
-import { clientAddress } from "../../../sim/world/client-end";
-import { type SimulatedNode, World } from "../../../sim/world/world";
-import { cases } from "../../cases";
-import { leaderOf, OPTIONS, started } from "./asked-world";
-import { memberOf } from "./compared";
+import type { Call } from "../../../core/client/call.ts";
+import { OPENINGS_LEVEL, OPERATIONS_LEVEL } from "../../../core/level.ts";
+import { PROFILE_S } from "../../../core/limits.ts";
+import { FIRST_LEVEL } from "../../../core/raft/data/levels.ts";
+import { BUSY, DONE, isRefusal, OUTCOME_UNKNOWN, SESSION_LIMIT } from "../../../core/reasons.ts";
+import { type CrowdOptions, runCrowd } from "../../../sim/rights/crowd.ts";
+import { Guest, OWNER, type Verb } from "../../../sim/rights/guest.ts";
+import { put } from "../../../sim/rights/verbs.ts";
+import { clientAddress } from "../../../sim/world/client-end.ts";
+import { type SimulatedNode, World } from "../../../sim/world/world.ts";
+import { cases } from "../../cases.ts";
+import { leaderOf, OPTIONS, started } from "./asked-world.ts";
+import { memberOf } from "./compared.ts";
 
 function worldAt(level: number): World {
 	return started(new World({ ...OPTIONS, nodes: 3, limits: PROFILE_S, level }));

@@ -1,20 +1,20 @@
 /** Entries that rot on the flash of whole replicas: repaired from any member, with or without a leader. */
 import assert from "node:assert/strict";
-import { Command, REGISTER } from "../../../core/command";
-import { Configuration } from "../../../core/configuration";
-import { ENTRY_HEADER_BYTES } from "../../../core/entry";
-import { RECORD_HEADER_BYTES } from "../../../core/journal/medium/layout";
-import { RECORD_DAMAGED } from "../../../core/journal/status";
-import { PROFILE_M } from "../../../core/limits";
-import { draftSimple } from "../../../core/raft/data/change";
-import { LEADER } from "../../../core/raft/data/role";
-import { takeOffer } from "../../../core/raft/rules/snapshot-source";
-import { readSurvivor } from "../../../core/replica/recover";
-import { STATUS_FAULTY_INDEX } from "../../../core/wire/status";
-import { recordsOf } from "../../../sim/faults/rot-strikes";
-import type { SimulatedNode } from "../../../sim/world/world";
-import { cut, followerOf, leaderOf, statusOf } from "./asked-world";
-import { Compared, hashOf, memberOf } from "./compared";
+import { Command, REGISTER } from "../../../core/command.ts";
+import { Configuration } from "../../../core/configuration.ts";
+import { ENTRY_HEADER_BYTES } from "../../../core/entry.ts";
+import { RECORD_HEADER_BYTES } from "../../../core/journal/medium/layout.ts";
+import { RECORD_DAMAGED } from "../../../core/journal/status.ts";
+import { PROFILE_M } from "../../../core/limits.ts";
+import { draftSimple } from "../../../core/raft/data/change.ts";
+import { LEADER } from "../../../core/raft/data/role.ts";
+import { takeOffer } from "../../../core/raft/rules/snapshot-source.ts";
+import { readSurvivor } from "../../../core/replica/recover.ts";
+import { STATUS_FAULTY_INDEX } from "../../../core/wire/status.ts";
+import { recordsOf } from "../../../sim/faults/rot-strikes.ts";
+import type { SimulatedNode } from "../../../sim/world/world.ts";
+import { cut, followerOf, leaderOf, statusOf } from "./asked-world.ts";
+import { Compared, hashOf, memberOf } from "./compared.ts";
 
 /** Lets the entry at `index` rot on a running node: its bytes, its header or its trailer. */
 function rot(node: SimulatedNode, index: number, what: "entries" | "header" | "trailer" = "entries"): void {

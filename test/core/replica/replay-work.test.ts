@@ -1,12 +1,12 @@
 /** A node takes its snapshots by the work that a boot would have. test/boards/bounds.test.ts counts the instructions. */
 import assert from "node:assert/strict";
-import { GRANT, PUT, PUT_LEASED, REVOKE } from "../../../core/command";
-import { OPENINGS_LEVEL } from "../../../core/level";
-import { type Limits, PROFILE_F, PROFILE_F_PARTITION_BYTES, PROFILE_M } from "../../../core/limits";
-import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
-import { formatted } from "../../../sim/bench/node";
-import { keyOf, Rig } from "../../../sim/bench/rig";
-import { MemoryFlash } from "../../../sim/flash/memory-flash";
+import { GRANT, PUT, PUT_LEASED, REVOKE } from "../../../core/command.ts";
+import { OPENINGS_LEVEL } from "../../../core/level.ts";
+import { type Limits, PROFILE_F, PROFILE_F_PARTITION_BYTES, PROFILE_M } from "../../../core/limits.ts";
+import { NODE_CIPHER } from "../../../platform/node/drivers/cipher.ts";
+import { formatted } from "../../../sim/bench/node.ts";
+import { keyOf, Rig } from "../../../sim/bench/rig.ts";
+import { MemoryFlash } from "../../../sim/flash/memory-flash.ts";
 
 const VALUE = Uint8Array.of(1);
 

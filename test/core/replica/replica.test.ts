@@ -1,17 +1,24 @@
 import assert from "node:assert/strict";
-import { Client } from "../../../core/client/client";
-import { Command, DELETE, PUT, REGISTER } from "../../../core/command";
-import { UNFORMATTED } from "../../../core/journal/status";
-import { PROFILE_M } from "../../../core/limits";
-import { BUSY, DONE, LOG_FULL, NO_SPACE, UNFORMATTED as NOT_FORMATTED, OUTCOME_UNKNOWN } from "../../../core/reasons";
-import { Replica } from "../../../core/replica/replica";
-import { UNFORMATTED_ROLE } from "../../../core/wire/status";
-import { portsWith } from "../../../sim/bench/node";
-import { MemoryFlash } from "../../../sim/flash/memory-flash";
-import { CALM } from "../../../sim/options/links";
-import { Random } from "../../../sim/random";
-import { SimulatedNetwork } from "../../../sim/world/network";
-import { BASE_ADDRESS, PORT, type SimulatedNode, World } from "../../../sim/world/world";
+import { Client } from "../../../core/client/client.ts";
+import { Command, DELETE, PUT, REGISTER } from "../../../core/command.ts";
+import { UNFORMATTED } from "../../../core/journal/status.ts";
+import { PROFILE_M } from "../../../core/limits.ts";
+import {
+	BUSY,
+	DONE,
+	LOG_FULL,
+	NO_SPACE,
+	UNFORMATTED as NOT_FORMATTED,
+	OUTCOME_UNKNOWN,
+} from "../../../core/reasons.ts";
+import { Replica } from "../../../core/replica/replica.ts";
+import { UNFORMATTED_ROLE } from "../../../core/wire/status.ts";
+import { portsWith } from "../../../sim/bench/node.ts";
+import { MemoryFlash } from "../../../sim/flash/memory-flash.ts";
+import { CALM } from "../../../sim/options/links.ts";
+import { Random } from "../../../sim/random.ts";
+import { SimulatedNetwork } from "../../../sim/world/network.ts";
+import { BASE_ADDRESS, PORT, type SimulatedNode, World } from "../../../sim/world/world.ts";
 
 function cluster(nodes: number, limits = PROFILE_M): World {
 	const world = new World({ seed: 1, nodes, limits, flashBytes: 512 * 1024, network: CALM });

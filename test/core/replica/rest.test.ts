@@ -1,10 +1,10 @@
 /** Quiescent replicas, and what a leader reports about its peers. */
 import assert from "node:assert/strict";
-import { readIntegers } from "../../../core/bytes";
-import { LINEARIZABLE, LOCAL, peers } from "../../../core/client/node-calls";
-import { type Configuration, ROLE_VOTER } from "../../../core/configuration";
-import { REPLICATE } from "../../../core/raft/data/progress";
-import { DONE } from "../../../core/reasons";
+import { readIntegers } from "../../../core/bytes.ts";
+import { LINEARIZABLE, LOCAL, peers } from "../../../core/client/node-calls.ts";
+import { type Configuration, ROLE_VOTER } from "../../../core/configuration.ts";
+import { REPLICATE } from "../../../core/raft/data/progress.ts";
+import { DONE } from "../../../core/reasons.ts";
 import {
 	PEER_COLUMNS,
 	PEER_ID,
@@ -16,10 +16,10 @@ import {
 	PEER_STATE_UNKNOWN,
 	STATUS_QUIET,
 	STATUS_TERM,
-} from "../../../core/wire/status";
-import { type SimulatedNode, World } from "../../../sim/world/world";
-import { SimulatedClient } from "../client/simulated-client";
-import { ask, askNode, followerOf, get, leaderOf, OPTIONS, started, statusOf } from "./asked-world";
+} from "../../../core/wire/status.ts";
+import { type SimulatedNode, World } from "../../../sim/world/world.ts";
+import { SimulatedClient } from "../client/simulated-client.ts";
+import { ask, askNode, followerOf, get, leaderOf, OPTIONS, started, statusOf } from "./asked-world.ts";
 
 class RestingWorld extends World {
 	override configuration(): Configuration {

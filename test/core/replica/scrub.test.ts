@@ -1,12 +1,12 @@
 /** Rot that nobody reads is found in idle moments, and repaired while there is another copy. */
 import assert from "node:assert/strict";
-import { ENTRY_HEADER_BYTES } from "../../../core/entry";
-import { RECORD_HEADER_BYTES, SNAPSHOT_HEADER_BYTES } from "../../../core/journal/medium/layout";
-import { SNAPSHOT_NEEDED } from "../../../core/journal/scrubber";
-import { type FlashRecord, recordsOf } from "../../../sim/faults/rot-strikes";
-import type { SimulatedNode } from "../../../sim/world/world";
-import { followerOf } from "./asked-world";
-import { Compared, hashOf, memberOf } from "./compared";
+import { ENTRY_HEADER_BYTES } from "../../../core/entry.ts";
+import { RECORD_HEADER_BYTES, SNAPSHOT_HEADER_BYTES } from "../../../core/journal/medium/layout.ts";
+import { SNAPSHOT_NEEDED } from "../../../core/journal/scrubber.ts";
+import { type FlashRecord, recordsOf } from "../../../sim/faults/rot-strikes.ts";
+import type { SimulatedNode } from "../../../sim/world/world.ts";
+import { followerOf } from "./asked-world.ts";
+import { Compared, hashOf, memberOf } from "./compared.ts";
 
 /** Long enough for a node to read all of its flash, which is 512 KB here. */
 const PASS_MS = 20 * 60_000;

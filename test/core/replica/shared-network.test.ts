@@ -1,17 +1,17 @@
 /** A node and a client in one program with one socket, as on a board: the cluster has only this member. */
 import assert from "node:assert/strict";
-import { Client } from "../../../core/client/client";
-import { BOARD_CLIENT_LIMITS } from "../../../core/client/limits";
-import { Lock } from "../../../core/client/recipes/lock";
-import { Configuration, ROLE_VOTER } from "../../../core/configuration";
-import { PROFILE_S } from "../../../core/limits";
-import type { Network } from "../../../core/ports";
-import { BoardDriver } from "../../../core/replica/board-driver";
-import { Replica } from "../../../core/replica/replica";
-import { learnMembers, OWN_NODE, SharedNetwork } from "../../../core/replica/shared-network";
-import { Frame, HELLO_FLAG } from "../../../core/wire/frame";
-import { formattedImage, ImageFlash } from "../../../platform/node/member/image";
-import { portsWith } from "../../../sim/bench/node";
+import { Client } from "../../../core/client/client.ts";
+import { BOARD_CLIENT_LIMITS } from "../../../core/client/limits.ts";
+import { Lock } from "../../../core/client/recipes/lock.ts";
+import { Configuration, ROLE_VOTER } from "../../../core/configuration.ts";
+import { PROFILE_S } from "../../../core/limits.ts";
+import type { Network } from "../../../core/ports.ts";
+import { BoardDriver } from "../../../core/replica/board-driver.ts";
+import { Replica } from "../../../core/replica/replica.ts";
+import { learnMembers, OWN_NODE, SharedNetwork } from "../../../core/replica/shared-network.ts";
+import { Frame, HELLO_FLAG } from "../../../core/wire/frame.ts";
+import { formattedImage, ImageFlash } from "../../../platform/node/member/image.ts";
+import { portsWith } from "../../../sim/bench/node.ts";
 
 const IDENTITY = { clusterHigh: 1, clusterLow: 2, id: 3, incarnation: 1 };
 const PORT = 7000;

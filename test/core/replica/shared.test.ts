@@ -3,22 +3,22 @@
  * the cluster. The others name a node that differs and ignore its messages, and it stands back.
  */
 import assert from "node:assert/strict";
-import { Configuration, ROLE_LEARNER, ROLE_VOTER } from "../../../core/configuration";
-import { OTHER_LIMITS as STATUS_OTHER_LIMITS } from "../../../core/journal/status";
-import { DATAGRAM_BYTES, type Limits, PROFILE_M } from "../../../core/limits";
-import { COLUMNS_MAX, VOTE_RESPONSE } from "../../../core/raft/data/messages";
-import { LEADER } from "../../../core/raft/data/role";
-import { OTHER_LIMITS, OTHER_MEMBERS } from "../../../core/reasons";
-import { formatNode, joiningConfiguration } from "../../../core/replica/format";
-import { Replica } from "../../../core/replica/replica";
-import { PeerRow } from "../../../core/replica/status/peer-row";
-import { Codec } from "../../../core/wire/codec";
-import { DROP_KIND } from "../../../core/wire/drops";
-import { Frame, HELLO_FLAG } from "../../../core/wire/frame";
-import { PEER_DIFFERENCE, PEER_ID, STATUS_REFUSAL } from "../../../core/wire/status";
-import { CALM } from "../../../sim/options/links";
-import { BASE_ADDRESS, CLUSTER_HIGH, CLUSTER_LOW, PORT, type SimulatedNode, World } from "../../../sim/world/world";
-import { statusOn } from "../journal/ready";
+import { Configuration, ROLE_LEARNER, ROLE_VOTER } from "../../../core/configuration.ts";
+import { OTHER_LIMITS as STATUS_OTHER_LIMITS } from "../../../core/journal/status.ts";
+import { DATAGRAM_BYTES, type Limits, PROFILE_M } from "../../../core/limits.ts";
+import { COLUMNS_MAX, VOTE_RESPONSE } from "../../../core/raft/data/messages.ts";
+import { LEADER } from "../../../core/raft/data/role.ts";
+import { OTHER_LIMITS, OTHER_MEMBERS } from "../../../core/reasons.ts";
+import { formatNode, joiningConfiguration } from "../../../core/replica/format.ts";
+import { Replica } from "../../../core/replica/replica.ts";
+import { PeerRow } from "../../../core/replica/status/peer-row.ts";
+import { Codec } from "../../../core/wire/codec.ts";
+import { DROP_KIND } from "../../../core/wire/drops.ts";
+import { Frame, HELLO_FLAG } from "../../../core/wire/frame.ts";
+import { PEER_DIFFERENCE, PEER_ID, STATUS_REFUSAL } from "../../../core/wire/status.ts";
+import { CALM } from "../../../sim/options/links.ts";
+import { BASE_ADDRESS, CLUSTER_HIGH, CLUSTER_LOW, PORT, type SimulatedNode, World } from "../../../sim/world/world.ts";
+import { statusOn } from "../journal/ready.ts";
 
 const OTHER: Limits = { ...PROFILE_M, keys: 128 };
 const OPTIONS = { seed: 1, limits: PROFILE_M, flashBytes: 512 * 1024, network: CALM };

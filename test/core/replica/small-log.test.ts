@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
-import { sectorRoomBytes, snapshotBytesMax } from "../../../core/journal/medium/layout";
-import { PROFILE_S } from "../../../core/limits";
-import { STORAGE_RESERVE_BYTES } from "../../../core/raft/data/proposals";
+import { sectorRoomBytes, snapshotBytesMax } from "../../../core/journal/medium/layout.ts";
+import { PROFILE_S } from "../../../core/limits.ts";
+import { STORAGE_RESERVE_BYTES } from "../../../core/raft/data/proposals.ts";
 
-import { DONE } from "../../../core/reasons";
-import { CALM } from "../../../sim/options/links";
-import { World } from "../../../sim/world/world";
-import { SimulatedClient } from "../client/simulated-client";
+import { DONE } from "../../../core/reasons.ts";
+import { CALM } from "../../../sim/options/links.ts";
+import { World } from "../../../sim/world/world.ts";
+import { SimulatedClient } from "../client/simulated-client.ts";
 
 /** So small that a log refuses proposals long before a third of its sectors is used. */
 const SECTOR_BYTES = 1024;

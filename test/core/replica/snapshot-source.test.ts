@@ -1,6 +1,6 @@
 /** A member that is behind gets a snapshot from any member that has the same one. */
 import assert from "node:assert/strict";
-import { SNAPSHOT_HEADER_BYTES } from "../../../core/journal/medium/layout";
+import { SNAPSHOT_HEADER_BYTES } from "../../../core/journal/medium/layout.ts";
 import {
 	Message,
 	SNAPSHOT_REQUEST,
@@ -9,11 +9,11 @@ import {
 	SNAPSHOT_RESPONSE_OFFSET,
 	SNAPSHOT_RESPONSE_ROUND,
 	TERM,
-} from "../../../core/raft/data/messages";
-import { BODY_OFFSET } from "../../../core/wire/frame";
-import type { SimulatedNode } from "../../../sim/world/world";
-import { followerOf, leaderOf } from "./asked-world";
-import { Compared, hashOf, memberOf } from "./compared";
+} from "../../../core/raft/data/messages.ts";
+import { BODY_OFFSET } from "../../../core/wire/frame.ts";
+import type { SimulatedNode } from "../../../sim/world/world.ts";
+import { followerOf, leaderOf } from "./asked-world.ts";
+import { Compared, hashOf, memberOf } from "./compared.ts";
 
 /** Three members. The leader and one follower have the same snapshot, of some 15 chunks, and the other one is behind it. */
 class Behind extends Compared {

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import { ENTRY_HEADER_BYTES, ENTRY_WITHHELD, entryLength } from "../../../core/entry";
-import { RECORD_WASTE_BYTES } from "../../../core/journal/medium/layout";
-import { PROFILE_S } from "../../../core/limits";
-import { APPEND_FULL, APPEND_RESPONSE, APPEND_RESPONSE_STATUS } from "../../../core/raft/data/messages";
-import { RECORD_BYTES } from "../../../core/raft/data/proposals";
-import { entry, LoneFollower, noOp, put, register } from "./lone-follower";
+import { ENTRY_HEADER_BYTES, ENTRY_WITHHELD, entryLength } from "../../../core/entry.ts";
+import { RECORD_WASTE_BYTES } from "../../../core/journal/medium/layout.ts";
+import { PROFILE_S } from "../../../core/limits.ts";
+import { APPEND_FULL, APPEND_RESPONSE, APPEND_RESPONSE_STATUS } from "../../../core/raft/data/messages.ts";
+import { RECORD_BYTES } from "../../../core/raft/data/proposals.ts";
+import { entry, LoneFollower, noOp, put, register } from "./lone-follower.ts";
 
 const LIMITS = { ...PROFILE_S, snapshotEvery: 100_000 };
 const FLASH_BYTES = 256 * 1024;

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { PROFILE_S } from "../../../core/limits";
-import { LoneFollower, noOp, put, register } from "./lone-follower";
+import { PROFILE_S } from "../../../core/limits.ts";
+import { LoneFollower, noOp, put, register } from "./lone-follower.ts";
 
 const EVERY = 96;
 const LIMITS = { ...PROFILE_S, snapshotEvery: EVERY };

@@ -1,16 +1,16 @@
 import assert from "node:assert/strict";
-import { REGION_SNAPSHOT } from "../../../core/journal/medium/medium";
-import { PROFILE_S } from "../../../core/limits";
+import { REGION_SNAPSHOT } from "../../../core/journal/medium/medium.ts";
+import { PROFILE_S } from "../../../core/limits.ts";
 import {
 	APPEND_FULL,
 	APPEND_RESPONSE,
 	APPEND_RESPONSE_STATUS,
 	SNAPSHOT_RESPONSE,
 	SNAPSHOT_RESPONSE_OFFSET,
-} from "../../../core/raft/data/messages";
-import { Random } from "../../../sim/random";
-import { History, type Snapshot } from "./history";
-import { LoneFollower, noOp, put, register } from "./lone-follower";
+} from "../../../core/raft/data/messages.ts";
+import { Random } from "../../../sim/random.ts";
+import { History, type Snapshot } from "./history.ts";
+import { LoneFollower, noOp, put, register } from "./lone-follower.ts";
 
 /** Limits under which a snapshot is due soon and takes long. */
 const LIMITS = { ...PROFILE_S, snapshotEvery: 96, liveBytes: 32 * 1024 };

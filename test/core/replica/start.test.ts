@@ -1,21 +1,21 @@
 /** A node that starts in slices answers for its status meanwhile, and finds little log to apply. */
 import assert from "node:assert/strict";
-import { Client } from "../../../core/client/client";
-import { askNode } from "../../../core/client/node-calls";
-import { READY, STARTING } from "../../../core/journal/status";
-import { HIGHEST_LEVEL } from "../../../core/level";
-import { DATAGRAM_BYTES, PROFILE_F, PROFILE_M } from "../../../core/limits";
-import { LsmReplica } from "../../../core/replica/lsm/replica";
-import { OPERATION_STATUS } from "../../../core/wire/client-messages";
-import { roleName } from "../../../core/wire/status";
-import { statusOf } from "../../../platform/node/client/answers";
-import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
-import { worstFlashes } from "../../../sim/bench/aging";
-import { BenchNetwork } from "../../../sim/bench/cluster";
-import { CLUSTER, portsWith } from "../../../sim/bench/node";
-import { WearingNode } from "../../../sim/bench/wear";
-import { MemoryFlash } from "../../../sim/flash/memory-flash";
-import { clientNetwork } from "../../../sim/world/sealing";
+import { Client } from "../../../core/client/client.ts";
+import { askNode } from "../../../core/client/node-calls.ts";
+import { READY, STARTING } from "../../../core/journal/status.ts";
+import { HIGHEST_LEVEL } from "../../../core/level.ts";
+import { DATAGRAM_BYTES, PROFILE_F, PROFILE_M } from "../../../core/limits.ts";
+import { LsmReplica } from "../../../core/replica/lsm/replica.ts";
+import { OPERATION_STATUS } from "../../../core/wire/client-messages.ts";
+import { roleName } from "../../../core/wire/status.ts";
+import { statusOf } from "../../../platform/node/client/answers.ts";
+import { NODE_CIPHER } from "../../../platform/node/drivers/cipher.ts";
+import { worstFlashes } from "../../../sim/bench/aging.ts";
+import { BenchNetwork } from "../../../sim/bench/cluster.ts";
+import { CLUSTER, portsWith } from "../../../sim/bench/node.ts";
+import { WearingNode } from "../../../sim/bench/wear.ts";
+import { MemoryFlash } from "../../../sim/flash/memory-flash.ts";
+import { clientNetwork } from "../../../sim/world/sealing.ts";
 
 for (const load of ["single writes", "a lease with 256 keys"] as const)
 	describe(`a node of profile M that starts in slices, ${load === "single writes" ? "with" : "without"} a key`, () => {

@@ -1,14 +1,14 @@
 /** Members compare their states: a node whose state differs is found and reported, and its state is repaired. */
 import assert from "node:assert/strict";
-import { LINEARIZABLE } from "../../../core/client/node-calls";
-import { Configuration, ROLE_LEARNER } from "../../../core/configuration";
-import { EVENT_DIFFERS, EVENT_REBUILT, EVENT_REFUSAL } from "../../../core/events";
-import { FOLLOWER, LEADER } from "../../../core/raft/data/role";
-import { STATE_DIFFERS } from "../../../core/reasons";
-import { STATUS_REFUSAL } from "../../../core/wire/status";
-import { writeInPieces } from "../../../sim/world/pieces";
-import { askNode, cut, followerOf, get, leaderOf, OPTIONS, statusOf } from "./asked-world";
-import { Compared, hashOf, memberOf, PERIOD_MS, spoil } from "./compared";
+import { LINEARIZABLE } from "../../../core/client/node-calls.ts";
+import { Configuration, ROLE_LEARNER } from "../../../core/configuration.ts";
+import { EVENT_DIFFERS, EVENT_REBUILT, EVENT_REFUSAL } from "../../../core/events.ts";
+import { FOLLOWER, LEADER } from "../../../core/raft/data/role.ts";
+import { STATE_DIFFERS } from "../../../core/reasons.ts";
+import { STATUS_REFUSAL } from "../../../core/wire/status.ts";
+import { writeInPieces } from "../../../sim/world/pieces.ts";
+import { askNode, cut, followerOf, get, leaderOf, OPTIONS, statusOf } from "./asked-world.ts";
+import { Compared, hashOf, memberOf, PERIOD_MS, spoil } from "./compared.ts";
 
 const CHOICES = { follower: followerOf, leader: leaderOf };
 

@@ -1,9 +1,9 @@
 /** What a new column of the status needs. */
 import assert from "node:assert/strict";
-import { STATUS_COLUMNS, STATUS_START_PERCENT } from "../../../core/wire/status";
-import { STATUS_NAMES, STATUS_TABLE } from "../../../platform/node/client/status-columns";
-import { World } from "../../../sim/world/world";
-import { leaderOf, OPTIONS, started, statusOf } from "./asked-world";
+import { STATUS_COLUMNS, STATUS_START_PERCENT } from "../../../core/wire/status.ts";
+import { STATUS_NAMES, STATUS_TABLE } from "../../../platform/node/client/status-columns.ts";
+import { World } from "../../../sim/world/world.ts";
+import { leaderOf, OPTIONS, started, statusOf } from "./asked-world.ts";
 
 describe("each column of a status", () => {
 	it("has a row with a name of its own, in the order of the wire (platform/node/client/status-columns.ts)", () => {

@@ -4,11 +4,11 @@
  * again.
  */
 import assert from "node:assert/strict";
-import { sectorRoomBytes, snapshotBytesMax } from "../../../core/journal/medium/layout";
-import { type Limits, PROFILE_M, PROFILE_S } from "../../../core/limits";
-import { STORAGE_RESERVE_BYTES } from "../../../core/raft/data/proposals";
-import { CALM } from "../../../sim/options/links";
-import { World } from "../../../sim/world/world";
+import { sectorRoomBytes, snapshotBytesMax } from "../../../core/journal/medium/layout.ts";
+import { type Limits, PROFILE_M, PROFILE_S } from "../../../core/limits.ts";
+import { STORAGE_RESERVE_BYTES } from "../../../core/raft/data/proposals.ts";
+import { CALM } from "../../../sim/options/links.ts";
+import { World } from "../../../sim/world/world.ts";
 
 const SECTOR_BYTES = 4096;
 /** Longer than an election takes. */

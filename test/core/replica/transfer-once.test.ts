@@ -1,11 +1,11 @@
 /** A transfer that names no target may be sent again, but leadership changes once. */
 import assert from "node:assert/strict";
-import { transfer } from "../../../core/client/node-calls";
-import { PROFILE_M } from "../../../core/limits";
-import { reasonName } from "../../../core/reasons";
-import { CALM } from "../../../sim/options/links";
-import { BASE_ADDRESS, World } from "../../../sim/world/world";
-import { type SimulatedAnswer, SimulatedClient } from "../client/simulated-client";
+import { transfer } from "../../../core/client/node-calls.ts";
+import { PROFILE_M } from "../../../core/limits.ts";
+import { reasonName } from "../../../core/reasons.ts";
+import { CALM } from "../../../sim/options/links.ts";
+import { BASE_ADDRESS, World } from "../../../sim/world/world.ts";
+import { type SimulatedAnswer, SimulatedClient } from "../client/simulated-client.ts";
 
 describe("a transfer to any", () => {
 	it("happens once, even if its answer is lost", () => {

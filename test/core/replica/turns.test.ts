@@ -1,20 +1,20 @@
 /** Long work in slices, at whole nodes: what readers see meanwhile, and that nothing starves. */
 import assert from "node:assert/strict";
-import type { Client } from "../../../core/client/client";
-import { timeToLive } from "../../../core/client/leases";
-import { LOCAL, rangeFrom } from "../../../core/client/node-calls";
-import { deleteRange, grant } from "../../../core/client/store-calls";
-import { RECORD_HEADER_BYTES } from "../../../core/journal/medium/layout";
-import { type Limits, PROFILE_F, PROFILE_F_PARTITION_BYTES, PROFILE_M } from "../../../core/limits";
-import { DONE } from "../../../core/reasons";
-import type { Reads } from "../../../core/replica/kv/reads";
-import { STATUS_APPLIED_INDEX, STATUS_STATE_HASH } from "../../../core/wire/status";
-import { keyOf } from "../../../sim/bench/rig";
-import { recordsOf } from "../../../sim/faults/rot-strikes";
-import { CALM } from "../../../sim/options/links";
-import { type SimulatedNode, World } from "../../../sim/world/world";
-import { SimulatedClient } from "../client/simulated-client";
-import { ask, askNode, followerOf, leaderOf, started, statusOf } from "./asked-world";
+import type { Client } from "../../../core/client/client.ts";
+import { timeToLive } from "../../../core/client/leases.ts";
+import { LOCAL, rangeFrom } from "../../../core/client/node-calls.ts";
+import { deleteRange, grant } from "../../../core/client/store-calls.ts";
+import { RECORD_HEADER_BYTES } from "../../../core/journal/medium/layout.ts";
+import { type Limits, PROFILE_F, PROFILE_F_PARTITION_BYTES, PROFILE_M } from "../../../core/limits.ts";
+import { DONE } from "../../../core/reasons.ts";
+import type { Reads } from "../../../core/replica/kv/reads.ts";
+import { STATUS_APPLIED_INDEX, STATUS_STATE_HASH } from "../../../core/wire/status.ts";
+import { keyOf } from "../../../sim/bench/rig.ts";
+import { recordsOf } from "../../../sim/faults/rot-strikes.ts";
+import { CALM } from "../../../sim/options/links.ts";
+import { type SimulatedNode, World } from "../../../sim/world/world.ts";
+import { SimulatedClient } from "../client/simulated-client.ts";
+import { ask, askNode, followerOf, leaderOf, started, statusOf } from "./asked-world.ts";
 
 const NO_END = Uint8Array.of(0);
 const text = (number: number) => Buffer.from(keyOf(number)).toString();

@@ -1,11 +1,11 @@
 /** Whole members with a key, and users with rights of their own (docs/internals/design.md#users). */
 import assert from "node:assert/strict";
-import type { Call } from "../../../core/client/call";
-import { changeKeys } from "../../../core/client/node-calls";
-import { grant, revoke } from "../../../core/client/store-calls";
-import { OPENINGS_LEVEL } from "../../../core/level";
-import { PROFILE_S } from "../../../core/limits";
-import { FIRST_LEVEL } from "../../../core/raft/data/levels";
+import type { Call } from "../../../core/client/call.ts";
+import { changeKeys } from "../../../core/client/node-calls.ts";
+import { grant, revoke } from "../../../core/client/store-calls.ts";
+import { OPENINGS_LEVEL } from "../../../core/level.ts";
+import { PROFILE_S } from "../../../core/limits.ts";
+import { FIRST_LEVEL } from "../../../core/raft/data/levels.ts";
 import {
 	BAD_REQUEST,
 	DONE,
@@ -14,20 +14,20 @@ import {
 	KEY_NOT_FOUND,
 	LEVEL_NOT_SPOKEN,
 	OUTCOME_UNKNOWN,
-} from "../../../core/reasons";
-import { MAY_ADMINISTER, MAY_READ, MAY_READ_LOCALLY, MAY_WRITE } from "../../../core/replica/kv/users";
-import { USERS_BEGIN, USERS_END } from "../../../core/user-keys";
-import * as messages from "../../../core/wire/client-messages";
-import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
-import { CALM } from "../../../sim/options/links";
-import { isolate, stopAll } from "../../../sim/rights/accidents";
-import { Guest, OWNER, recordKey, recordOf, type User, userWith, type Verb } from "../../../sim/rights/guest";
-import { tryRights } from "../../../sim/rights/trial";
-import { ALL, change, enter, put, read, remove, removeRange } from "../../../sim/rights/verbs";
-import { clientAddress } from "../../../sim/world/client-end";
-import { World } from "../../../sim/world/world";
-import { cases } from "../../cases";
-import { followerOf, leaderOf, started } from "./asked-world";
+} from "../../../core/reasons.ts";
+import { MAY_ADMINISTER, MAY_READ, MAY_READ_LOCALLY, MAY_WRITE } from "../../../core/replica/kv/users.ts";
+import { USERS_BEGIN, USERS_END } from "../../../core/user-keys.ts";
+import * as messages from "../../../core/wire/client-messages.ts";
+import { NODE_CIPHER } from "../../../platform/node/drivers/cipher.ts";
+import { CALM } from "../../../sim/options/links.ts";
+import { isolate, stopAll } from "../../../sim/rights/accidents.ts";
+import { Guest, OWNER, recordKey, recordOf, type User, userWith, type Verb } from "../../../sim/rights/guest.ts";
+import { tryRights } from "../../../sim/rights/trial.ts";
+import { ALL, change, enter, put, read, remove, removeRange } from "../../../sim/rights/verbs.ts";
+import { clientAddress } from "../../../sim/world/client-end.ts";
+import { World } from "../../../sim/world/world.ts";
+import { cases } from "../../cases.ts";
+import { followerOf, leaderOf, started } from "./asked-world.ts";
 
 const LIMITS = { ...PROFILE_S, logEntries: 32, snapshotEvery: 32 };
 const DOOR = userWith(1, MAY_READ | MAY_WRITE, "door/", 1);

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { PROFILE_S } from "../../../core/limits";
-import { PRE_VOTE_RESPONSE, VOTE_REQUEST, VOTE_RESPONSE } from "../../../core/raft/data/messages";
-import { LoneFollower } from "./lone-follower";
+import { PROFILE_S } from "../../../core/limits.ts";
+import { PRE_VOTE_RESPONSE, VOTE_REQUEST, VOTE_RESPONSE } from "../../../core/raft/data/messages.ts";
+import { LoneFollower } from "./lone-follower.ts";
 
 /** @returns the candidates to which the follower granted a vote in this term */
 function granted(follower: LoneFollower): number[] {

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { PROFILE_M } from "../../../core/limits";
-import { CALM } from "../../../sim/options/links";
-import { World } from "../../../sim/world/world";
-import { readyJournal } from "../journal/ready";
+import { PROFILE_M } from "../../../core/limits.ts";
+import { CALM } from "../../../sim/options/links.ts";
+import { World } from "../../../sim/world/world.ts";
+import { readyJournal } from "../journal/ready.ts";
 
 /** @returns the node that got node 1's vote of term 3, as node 1 sees it after a restart */
 function votedAfterRestart(votedFor: number, incarnation: number): number | undefined {

@@ -1,16 +1,16 @@
 /** Watches at whole replicas: one request at a time, as a node sees them. test/core/client/watch.test.ts has the rest. */
 import assert from "node:assert/strict";
-import { COMPACT, DELETE_RANGE } from "../../../core/command";
-import type { Configuration } from "../../../core/configuration";
-import { BAD_REQUEST, COMPACTED, DONE, KEY_TOO_LARGE, NO_STATE, WATCH_LIMIT } from "../../../core/reasons";
-import { WITH_BEFORE, WITHOUT_DELETIONS, WITHOUT_PUTS, WITHOUT_VALUES } from "../../../core/watch-flags";
-import { OPERATION_WATCH } from "../../../core/wire/client-messages";
-import { EventReader } from "../../../core/wire/events";
-import { PAGE_END, PAGE_PAIR } from "../../../core/wire/page";
-import { type SimulatedNode, World } from "../../../sim/world/world";
-import { type SimulatedAnswer, SimulatedClient } from "../client/simulated-client";
-import { bytesOf, encode } from "../store/machine";
-import { ask, cut, followerOf, leaderOf, OPTIONS, started } from "./asked-world";
+import { COMPACT, DELETE_RANGE } from "../../../core/command.ts";
+import type { Configuration } from "../../../core/configuration.ts";
+import { BAD_REQUEST, COMPACTED, DONE, KEY_TOO_LARGE, NO_STATE, WATCH_LIMIT } from "../../../core/reasons.ts";
+import { WITH_BEFORE, WITHOUT_DELETIONS, WITHOUT_PUTS, WITHOUT_VALUES } from "../../../core/watch-flags.ts";
+import { OPERATION_WATCH } from "../../../core/wire/client-messages.ts";
+import { EventReader } from "../../../core/wire/events.ts";
+import { PAGE_END, PAGE_PAIR } from "../../../core/wire/page.ts";
+import { type SimulatedNode, World } from "../../../sim/world/world.ts";
+import { type SimulatedAnswer, SimulatedClient } from "../client/simulated-client.ts";
+import { bytesOf, encode } from "../store/machine.ts";
+import { ask, cut, followerOf, leaderOf, OPTIONS, started } from "./asked-world.ts";
 
 const WAIT_MS = 1000;
 

@@ -2,25 +2,25 @@
  * Witnesses among whole replicas, over real frames, journals and snapshots: what they receive, store, serve and refuse.
  */
 import assert from "node:assert/strict";
-import { crc32c } from "../../../core/bytes";
-import { LINEARIZABLE, LOCAL } from "../../../core/client/node-calls";
-import { Configuration, ROLE_LEARNER, ROLE_WITNESS_LEARNER } from "../../../core/configuration";
-import { ENTRY_COMMAND, ENTRY_WITHHELD, entryType } from "../../../core/entry";
-import { SNAPSHOT_HEADER_BYTES } from "../../../core/journal/medium/layout";
-import { PROFILE_S } from "../../../core/limits";
-import { BAD_CONFIGURATION, DONE, NO_STATE } from "../../../core/reasons";
-import { Withheld } from "../../../core/replica/effects/withheld";
-import { formatNode, joiningConfiguration } from "../../../core/replica/format";
-import { SNAPSHOT_VERSION, SNAPSHOT_WITHHELD, Withholding } from "../../../core/replica/snapshot/head";
-import { SnapshotWriter } from "../../../core/replica/snapshot/writer";
-import { Store } from "../../../core/store/store";
-import { STATUS_APPLIED_INDEX, STATUS_KEYS, STATUS_SINGLE_COPY, STATUS_WITNESS } from "../../../core/wire/status";
-import { MemoryFlash } from "../../../sim/flash/memory-flash";
-import { CLUSTER_HIGH, CLUSTER_LOW, PORT, type SimulatedNode, World } from "../../../sim/world/world";
-import { SimulatedClient } from "../client/simulated-client";
-import { formatted, opened } from "../journal/model";
-import { readyJournal, statusOn } from "../journal/ready";
-import { ask, askNode, get, leaderOf, OPTIONS, started, statusOf } from "./asked-world";
+import { crc32c } from "../../../core/bytes.ts";
+import { LINEARIZABLE, LOCAL } from "../../../core/client/node-calls.ts";
+import { Configuration, ROLE_LEARNER, ROLE_WITNESS_LEARNER } from "../../../core/configuration.ts";
+import { ENTRY_COMMAND, ENTRY_WITHHELD, entryType } from "../../../core/entry.ts";
+import { SNAPSHOT_HEADER_BYTES } from "../../../core/journal/medium/layout.ts";
+import { PROFILE_S } from "../../../core/limits.ts";
+import { BAD_CONFIGURATION, DONE, NO_STATE } from "../../../core/reasons.ts";
+import { Withheld } from "../../../core/replica/effects/withheld.ts";
+import { formatNode, joiningConfiguration } from "../../../core/replica/format.ts";
+import { SNAPSHOT_VERSION, SNAPSHOT_WITHHELD, Withholding } from "../../../core/replica/snapshot/head.ts";
+import { SnapshotWriter } from "../../../core/replica/snapshot/writer.ts";
+import { Store } from "../../../core/store/store.ts";
+import { STATUS_APPLIED_INDEX, STATUS_KEYS, STATUS_SINGLE_COPY, STATUS_WITNESS } from "../../../core/wire/status.ts";
+import { MemoryFlash } from "../../../sim/flash/memory-flash.ts";
+import { CLUSTER_HIGH, CLUSTER_LOW, PORT, type SimulatedNode, World } from "../../../sim/world/world.ts";
+import { SimulatedClient } from "../client/simulated-client.ts";
+import { formatted, opened } from "../journal/model.ts";
+import { readyJournal, statusOn } from "../journal/ready.ts";
+import { ask, askNode, get, leaderOf, OPTIONS, started, statusOf } from "./asked-world.ts";
 
 /** Limits under which a log of a few sectors is soon full. */
 const SMALL = { ...PROFILE_S, snapshotEvery: 100, members: 5 };

@@ -1,13 +1,13 @@
 /** A node whose spare sector is in use spares its flash (docs/internals/design.md#wear). */
 import assert from "node:assert/strict";
-import { COMPACT } from "../../../core/command";
-import { drain } from "../../../core/raft/hand-over";
-import { DONE, FLASH_WORN } from "../../../core/reasons";
-import { STATUS_FLASH_DAYS, WORN_OUT } from "../../../core/wire/status";
-import { type SimulatedNode, World } from "../../../sim/world/world";
-import { SimulatedClient } from "../client/simulated-client";
-import { ask, askNode, followerOf, key, leaderOf, OPTIONS, started, statusOf } from "./asked-world";
-import { memberOf } from "./compared";
+import { COMPACT } from "../../../core/command.ts";
+import { drain } from "../../../core/raft/hand-over.ts";
+import { DONE, FLASH_WORN } from "../../../core/reasons.ts";
+import { STATUS_FLASH_DAYS, WORN_OUT } from "../../../core/wire/status.ts";
+import { type SimulatedNode, World } from "../../../sim/world/world.ts";
+import { SimulatedClient } from "../client/simulated-client.ts";
+import { ask, askNode, followerOf, key, leaderOf, OPTIONS, started, statusOf } from "./asked-world.ts";
+import { memberOf } from "./compared.ts";
 
 /** Writes until the leader has met a worn sector, and has had time to act. */
 function wornOut(nodes: number): { world: World; client: SimulatedClient; worn: SimulatedNode } {

@@ -1,8 +1,13 @@
 import assert from "node:assert/strict";
-import { PROFILE_S } from "../../../core/limits";
-import { APPEND_FULL, APPEND_REQUEST, APPEND_RESPONSE, APPEND_RESPONSE_STATUS } from "../../../core/raft/data/messages";
-import { Random } from "../../../sim/random";
-import { LoneFollower, noOp, put } from "./lone-follower";
+import { PROFILE_S } from "../../../core/limits.ts";
+import {
+	APPEND_FULL,
+	APPEND_REQUEST,
+	APPEND_RESPONSE,
+	APPEND_RESPONSE_STATUS,
+} from "../../../core/raft/data/messages.ts";
+import { Random } from "../../../sim/random.ts";
+import { LoneFollower, noOp, put } from "./lone-follower.ts";
 
 const LIMITS = { ...PROFILE_S, liveBytes: 32 * 1024 };
 /** Six sectors of log in addition to the snapshots. */

@@ -1,11 +1,11 @@
 /** Frames between a node and clients that have a key: each counts once. */
 import assert from "node:assert/strict";
 import * as fc from "fast-check";
-import { type ClientKey, ClientSeal, WANTS_AGAIN } from "../../../core/secure/client-seal";
-import { clientKey, keyOfUser } from "../../../core/secure/keys";
-import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
-import { cases } from "../../cases";
-import { CLUSTER_HIGH, CLUSTER_LOW, End, KEY_ID, plain, SECRET } from "./sealed-ends";
+import { type ClientKey, ClientSeal, WANTS_AGAIN } from "../../../core/secure/client-seal.ts";
+import { clientKey, keyOfUser } from "../../../core/secure/keys.ts";
+import { NODE_CIPHER } from "../../../platform/node/drivers/cipher.ts";
+import { cases } from "../../cases.ts";
+import { CLUSTER_HIGH, CLUSTER_LOW, End, KEY_ID, plain, SECRET } from "./sealed-ends.ts";
 
 /** Longer than a ticket, as every request. */
 const QUESTION = "what is the colour of the door?";

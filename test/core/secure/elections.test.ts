@@ -1,16 +1,16 @@
 /** Whole replicas with a key: no session that has ended costs them an election timeout. */
 import assert from "node:assert/strict";
-import { changeKeys } from "../../../core/client/node-calls";
-import { readSecrets } from "../../../core/journal/secret";
-import { NO_CALL } from "../../../core/raft/data/proposals";
-import { transferLeadership } from "../../../core/raft/rules/transfer";
-import { DONE } from "../../../core/reasons";
-import { KEYS_ADD, KEYS_REMOVE, KEYS_USE } from "../../../core/wire/client-messages";
-import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
-import { ClientEnd } from "../../../sim/world/client-end";
-import { SECRET } from "../../../sim/world/sealing";
-import { type SimulatedNode, World } from "../../../sim/world/world";
-import { leaderOf, OPTIONS, started } from "../replica/asked-world";
+import { changeKeys } from "../../../core/client/node-calls.ts";
+import { readSecrets } from "../../../core/journal/secret.ts";
+import { NO_CALL } from "../../../core/raft/data/proposals.ts";
+import { transferLeadership } from "../../../core/raft/rules/transfer.ts";
+import { DONE } from "../../../core/reasons.ts";
+import { KEYS_ADD, KEYS_REMOVE, KEYS_USE } from "../../../core/wire/client-messages.ts";
+import { NODE_CIPHER } from "../../../platform/node/drivers/cipher.ts";
+import { ClientEnd } from "../../../sim/world/client-end.ts";
+import { SECRET } from "../../../sim/world/sealing.ts";
+import { type SimulatedNode, World } from "../../../sim/world/world.ts";
+import { leaderOf, OPTIONS, started } from "../replica/asked-world.ts";
 
 const NEXT_ID = 8;
 /** Enough for an order or a transfer with their handshakes, and far less than an election timeout. */

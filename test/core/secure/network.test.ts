@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { HEAD_BYTES, OUTGOING_KEY, SEQUENCE_AT } from "../../../core/secure/sessions";
-import { DROP_REPLAY } from "../../../core/wire/drops";
-import { Random } from "../../../sim/random";
-import { End, exchange, pair, plain } from "./sealed-ends";
+import { HEAD_BYTES, OUTGOING_KEY, SEQUENCE_AT } from "../../../core/secure/sessions.ts";
+import { DROP_REPLAY } from "../../../core/wire/drops.ts";
+import { Random } from "../../../sim/random.ts";
+import { End, exchange, pair, plain } from "./sealed-ends.ts";
 
 /** @returns the one datagram that the node has sent */
 function only(end: End): Uint8Array {

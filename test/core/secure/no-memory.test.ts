@@ -1,12 +1,12 @@
 /** The cipher of an ESP32 allocates in each call. Without memory a node loses a datagram, and nothing else happens. */
 import assert from "node:assert/strict";
-import { type Cipher, SEAL_TAG_BYTES } from "../../../core/ports";
-import { ClientNetwork } from "../../../core/secure/client-network";
-import { ClientSeal } from "../../../core/secure/client-seal";
-import { clientKey, Keys, keyOfUser } from "../../../core/secure/keys";
-import { DROP_KEY, DROP_TAG } from "../../../core/wire/drops";
-import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
-import { CLUSTER_HIGH, CLUSTER_LOW, Driver, End, exchange, KEY_ID, plain, SECRET } from "./sealed-ends";
+import { type Cipher, SEAL_TAG_BYTES } from "../../../core/ports.ts";
+import { ClientNetwork } from "../../../core/secure/client-network.ts";
+import { ClientSeal } from "../../../core/secure/client-seal.ts";
+import { clientKey, Keys, keyOfUser } from "../../../core/secure/keys.ts";
+import { DROP_KEY, DROP_TAG } from "../../../core/wire/drops.ts";
+import { NODE_CIPHER } from "../../../platform/node/drivers/cipher.ts";
+import { CLUSTER_HIGH, CLUSTER_LOW, Driver, End, exchange, KEY_ID, plain, SECRET } from "./sealed-ends.ts";
 
 const CLUSTER = { clusterHigh: CLUSTER_HIGH, clusterLow: CLUSTER_LOW };
 const KEY = { id: KEY_ID, bytes: SECRET };

@@ -1,16 +1,16 @@
 /** Rotation of the cluster's key: on a node's flash, between two nodes, and in a cluster that serves. */
 import assert from "node:assert/strict";
-import { Medium } from "../../../core/journal/medium/medium";
-import { changeSecrets, readSecrets, settleSecrets } from "../../../core/journal/secret";
-import { PROFILE_S } from "../../../core/limits";
-import { BAD_REQUEST, CONFLICT, DONE, NO_SPACE } from "../../../core/reasons";
-import { KeyOrders, secretsAfter } from "../../../core/replica/admin/key-orders";
-import { formatNode, joiningConfiguration } from "../../../core/replica/format";
-import { OUTGOING } from "../../../core/secure/sessions";
-import { KEYS_ADD, KEYS_REMOVE, KEYS_USE } from "../../../core/wire/client-messages";
-import { SimulatedFlash, TORN_FAULTS } from "../../../sim/flash/simulated-flash";
-import { Random } from "../../../sim/random";
-import { End, exchange, KEY_ID, SECRET } from "./sealed-ends";
+import { Medium } from "../../../core/journal/medium/medium.ts";
+import { changeSecrets, readSecrets, settleSecrets } from "../../../core/journal/secret.ts";
+import { PROFILE_S } from "../../../core/limits.ts";
+import { BAD_REQUEST, CONFLICT, DONE, NO_SPACE } from "../../../core/reasons.ts";
+import { KeyOrders, secretsAfter } from "../../../core/replica/admin/key-orders.ts";
+import { formatNode, joiningConfiguration } from "../../../core/replica/format.ts";
+import { OUTGOING } from "../../../core/secure/sessions.ts";
+import { KEYS_ADD, KEYS_REMOVE, KEYS_USE } from "../../../core/wire/client-messages.ts";
+import { SimulatedFlash, TORN_FAULTS } from "../../../sim/flash/simulated-flash.ts";
+import { Random } from "../../../sim/random.ts";
+import { End, exchange, KEY_ID, SECRET } from "./sealed-ends.ts";
 
 const IDENTITY = { clusterHigh: 1, clusterLow: 2, id: 1, incarnation: 1 };
 const NEXT = new Uint8Array(32).fill(7);

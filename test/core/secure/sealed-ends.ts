@@ -1,10 +1,10 @@
 /** Ends of a network in memory that seals frames. A test delivers, keeps, changes or repeats each datagram itself. */
 import assert from "node:assert/strict";
-import type { Cipher, Network } from "../../../core/ports";
-import { HmacSeal } from "../../../core/secure/hmac-seal";
-import { Keys } from "../../../core/secure/keys";
-import { SealedNetwork } from "../../../core/secure/network";
-import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
+import type { Cipher, Network } from "../../../core/ports.ts";
+import { HmacSeal } from "../../../core/secure/hmac-seal.ts";
+import { Keys } from "../../../core/secure/keys.ts";
+import { SealedNetwork } from "../../../core/secure/network.ts";
+import { NODE_CIPHER } from "../../../platform/node/drivers/cipher.ts";
 
 export const CLUSTER_HIGH = 0x01020304;
 export const CLUSTER_LOW = 0x05060708;

@@ -1,9 +1,9 @@
 /** The window against replays, compared with a plain model: the set of all numbers that came. */
 import assert from "node:assert/strict";
-import { Sessions } from "../../../core/secure/sessions";
-import { Random } from "../../../sim/random";
-import { cases } from "../../cases";
-import { pair } from "./sealed-ends";
+import { Sessions } from "../../../core/secure/sessions.ts";
+import { Random } from "../../../sim/random.ts";
+import { cases } from "../../cases.ts";
+import { pair } from "./sealed-ends.ts";
 
 const WINDOW = 64;
 /** Steps at which the window's two words meet or end. */

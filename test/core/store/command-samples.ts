@@ -5,13 +5,13 @@
  */
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { TransactionBuilder } from "../../../core/client/transaction-builder";
-import * as commands from "../../../core/command";
-import { TRANSACTION_PUT } from "../../../core/program";
-import type { Random } from "../../../sim/random";
-import type { Answer } from "../../../sim/store/commands";
-import type { StoreModel } from "../../../sim/store/model";
-import { encode as cbor } from "../cbor-x";
+import { TransactionBuilder } from "../../../core/client/transaction-builder.ts";
+import * as commands from "../../../core/command.ts";
+import { TRANSACTION_PUT } from "../../../core/program.ts";
+import type { Random } from "../../../sim/random.ts";
+import type { Answer } from "../../../sim/store/commands.ts";
+import type { StoreModel } from "../../../sim/store/model.ts";
+import { encode as cbor } from "../cbor-x.ts";
 
 export const SAMPLES_FILE = "test/core/store/command-samples.ts";
 

@@ -3,20 +3,20 @@
  * The network loses and doubles datagrams and members lose power, so commands are retried, replayed and restored.
  */
 import assert from "node:assert/strict";
-import { RESULT } from "../../../core/command";
-import { HIGHEST_LEVEL } from "../../../core/level";
-import { type Limits, PROFILE_S } from "../../../core/limits";
-import { DONE, reasonName } from "../../../core/reasons";
-import type { Store } from "../../../core/store/store";
-import { CALM } from "../../../sim/options/links";
-import { Random } from "../../../sim/random";
-import { StoreModel } from "../../../sim/store/model";
-import { World } from "../../../sim/world/world";
-import { cases } from "../../cases";
-import { type SimulatedAnswer, SimulatedClient } from "../client/simulated-client";
-import { started } from "../replica/asked-world";
-import { type Arguments, CALLED, nameOf, SAMPLES_FILE, sampleOf } from "./command-samples";
-import { Machine, onFlash } from "./machine";
+import { RESULT } from "../../../core/command.ts";
+import { HIGHEST_LEVEL } from "../../../core/level.ts";
+import { type Limits, PROFILE_S } from "../../../core/limits.ts";
+import { DONE, reasonName } from "../../../core/reasons.ts";
+import type { Store } from "../../../core/store/store.ts";
+import { CALM } from "../../../sim/options/links.ts";
+import { Random } from "../../../sim/random.ts";
+import { StoreModel } from "../../../sim/store/model.ts";
+import { World } from "../../../sim/world/world.ts";
+import { cases } from "../../cases.ts";
+import { type SimulatedAnswer, SimulatedClient } from "../client/simulated-client.ts";
+import { started } from "../replica/asked-world.ts";
+import { type Arguments, CALLED, nameOf, SAMPLES_FILE, sampleOf } from "./command-samples.ts";
+import { Machine, onFlash } from "./machine.ts";
 
 const KEYS = ["a", "ab", "b", "c", "d", "e"];
 const VALUES = ["", "x", "0", "7", "41", "long ".repeat(6)];

@@ -1,19 +1,19 @@
 /** Goes through the table of commands, and names what a new one still needs. */
 import assert from "node:assert/strict";
-import * as commands from "../../../core/command";
-import { COMMANDS, has, RESULT } from "../../../core/command";
-import { ENTRY_COMMAND } from "../../../core/entry";
-import { BASE_LEVEL, HIGHEST_LEVEL } from "../../../core/level";
-import { type Limits, PROFILE_S } from "../../../core/limits";
-import { BAD_REQUEST, DONE, LEVEL_NOT_SPOKEN, SESSION_EXPIRED } from "../../../core/reasons";
-import { pairBytes } from "../../../core/store/capacity";
-import { Growth } from "../../../core/store/growth";
-import type { Store } from "../../../core/store/store";
-import { BalsaSubject } from "../../../sim/store/balsa-subject";
-import type { Command, Pair } from "../../../sim/store/commands";
-import { StoreModel } from "../../../sim/store/model";
-import { type Arguments, argumentsOf, LEASE, nameOf, OPERATIONS, sampleOf } from "./command-samples";
-import { encode, Machine, onFlash, storeOf } from "./machine";
+import * as commands from "../../../core/command.ts";
+import { COMMANDS, has, RESULT } from "../../../core/command.ts";
+import { ENTRY_COMMAND } from "../../../core/entry.ts";
+import { BASE_LEVEL, HIGHEST_LEVEL } from "../../../core/level.ts";
+import { type Limits, PROFILE_S } from "../../../core/limits.ts";
+import { BAD_REQUEST, DONE, LEVEL_NOT_SPOKEN, SESSION_EXPIRED } from "../../../core/reasons.ts";
+import { pairBytes } from "../../../core/store/capacity.ts";
+import { Growth } from "../../../core/store/growth.ts";
+import type { Store } from "../../../core/store/store.ts";
+import { BalsaSubject } from "../../../sim/store/balsa-subject.ts";
+import type { Command, Pair } from "../../../sim/store/commands.ts";
+import { StoreModel } from "../../../sim/store/model.ts";
+import { type Arguments, argumentsOf, LEASE, nameOf, OPERATIONS, sampleOf } from "./command-samples.ts";
+import { encode, Machine, onFlash, storeOf } from "./machine.ts";
 
 /** The commands that the previous release knows. */
 const RELEASED = 13;

@@ -11,11 +11,11 @@ import {
 	PUT_LEASED,
 	REVOKE,
 	TRANSACTION,
-} from "../../../core/command";
-import { COMPACTED, DONE, FUTURE_REVISION } from "../../../core/reasons";
-import { Random } from "../../../sim/random";
-import { bytesOf, encode, Machine, SMALL, writeRange } from "./machine";
-import { program } from "./program";
+} from "../../../core/command.ts";
+import { COMPACTED, DONE, FUTURE_REVISION } from "../../../core/reasons.ts";
+import { Random } from "../../../sim/random.ts";
+import { bytesOf, encode, Machine, SMALL, writeRange } from "./machine.ts";
+import { program } from "./program.ts";
 
 const KEYS = ["a", "ab", "b", "c", "key 5", "k".repeat(24), "k".repeat(40), "\0", "zz", "y", "x", "w", "v", "u", "t"];
 

@@ -1,8 +1,8 @@
 /** Leases in the store: their bounds, and the remaining time that the leader notes. */
 import assert from "node:assert/strict";
-import { CHECKPOINT, EXPIRE, GRANT, PUT_LEASED } from "../../../core/command";
-import { BAD_REQUEST, DONE } from "../../../core/reasons";
-import { encode, Machine } from "./machine";
+import { CHECKPOINT, EXPIRE, GRANT, PUT_LEASED } from "../../../core/command.ts";
+import { BAD_REQUEST, DONE } from "../../../core/reasons.ts";
+import { encode, Machine } from "./machine.ts";
 
 describe("leases of the store", () => {
 	let machine: Machine;

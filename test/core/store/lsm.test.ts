@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
-import { PROFILE_F } from "../../../core/limits";
-import { Store } from "../../../core/store/store";
-import { WORK_RECORD } from "../../../core/work";
-import { Random } from "../../../sim/random";
-import { BalsaSubject } from "../../../sim/store/balsa-subject";
-import type { Answer, Command } from "../../../sim/store/commands";
-import { Machine, onFlash, storeOf } from "./machine";
-import { Pauses, sliced } from "./sliced";
+import { PROFILE_F } from "../../../core/limits.ts";
+import { Store } from "../../../core/store/store.ts";
+import { WORK_RECORD } from "../../../core/work.ts";
+import { Random } from "../../../sim/random.ts";
+import { BalsaSubject } from "../../../sim/store/balsa-subject.ts";
+import type { Answer, Command } from "../../../sim/store/commands.ts";
+import { Machine, onFlash, storeOf } from "./machine.ts";
+import { Pauses, sliced } from "./sliced.ts";
 
 const { memtableBytes: _bytes, treeSectors: _sectors, ...shared } = PROFILE_F;
 const LIMITS = Object.freeze({ ...shared, keys: 400, liveBytes: 16_000, historyEvents: 32, commandKeys: 60 });

@@ -1,17 +1,17 @@
-import { CLOSE, COMPARE_AND_PUT, Command, DELETE, PUT, REGISTER } from "../../../core/command";
-import { ENTRY_COMMAND } from "../../../core/entry";
-import type { Limits } from "../../../core/limits";
-import { PROFILE_S } from "../../../core/limits";
-import { openRuns } from "../../../core/lsm/manifest";
-import { PRESENT } from "../../../core/lsm/runs";
-import { Tree, treeSectorsMin } from "../../../core/lsm/tree";
-import { SnapshotReader } from "../../../core/replica/snapshot/reader";
-import { SnapshotWriter } from "../../../core/replica/snapshot/writer";
-import type { Reply } from "../../../core/reply";
-import { TreeEngine, treeEngineOf } from "../../../core/store/lsm/engine";
-import { Range } from "../../../core/store/range";
-import { Store } from "../../../core/store/store";
-import { MemoryFlash } from "../../../sim/flash/memory-flash";
+import { CLOSE, COMPARE_AND_PUT, Command, DELETE, PUT, REGISTER } from "../../../core/command.ts";
+import { ENTRY_COMMAND } from "../../../core/entry.ts";
+import type { Limits } from "../../../core/limits.ts";
+import { PROFILE_S } from "../../../core/limits.ts";
+import { openRuns } from "../../../core/lsm/manifest.ts";
+import { PRESENT } from "../../../core/lsm/runs.ts";
+import { Tree, treeSectorsMin } from "../../../core/lsm/tree.ts";
+import { SnapshotReader } from "../../../core/replica/snapshot/reader.ts";
+import { SnapshotWriter } from "../../../core/replica/snapshot/writer.ts";
+import type { Reply } from "../../../core/reply.ts";
+import { TreeEngine, treeEngineOf } from "../../../core/store/lsm/engine.ts";
+import { Range } from "../../../core/store/range.ts";
+import { Store } from "../../../core/store/store.ts";
+import { MemoryFlash } from "../../../sim/flash/memory-flash.ts";
 
 export const SMALL: Limits = Object.freeze({
 	...PROFILE_S,

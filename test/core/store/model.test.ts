@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import * as fc from "fast-check";
-import { CLOSE, COMPARE_AND_PUT, DELETE, PUT, REGISTER } from "../../../core/command";
-import { ENTRY_NO_OP } from "../../../core/entry";
-import * as reasons from "../../../core/reasons";
-import { cases, IS_QUICK } from "../../cases";
-import { encode, Machine, type Outcome, onFlash, SMALL } from "./machine";
+import { CLOSE, COMPARE_AND_PUT, DELETE, PUT, REGISTER } from "../../../core/command.ts";
+import { ENTRY_NO_OP } from "../../../core/entry.ts";
+import * as reasons from "../../../core/reasons.ts";
+import { cases, IS_QUICK } from "../../cases.ts";
+import { encode, Machine, type Outcome, onFlash, SMALL } from "./machine.ts";
 
 /** Every outcome that a command can have. The test must reach each of them to be worth anything. */
 const REASONS = {

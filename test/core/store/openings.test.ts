@@ -2,16 +2,16 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { type Command, DELETE_RANGE, EXPIRE, GRANT, PUT, TRANSACTION } from "../../../core/command";
-import { Configuration, ROLE_VOTER } from "../../../core/configuration";
-import { ENTRY_CONFIGURATION } from "../../../core/entry";
-import { OPENINGS_LEVEL } from "../../../core/level";
-import { OPENING_BYTES, setOwner, writeOpening } from "../../../core/opening";
-import { EQUAL, TARGET_COUNT, TRANSACTION_DELETE, TRANSACTION_PUT } from "../../../core/program";
-import { BAD_REQUEST, DONE, NO_SPACE, NOT_READY, SEQUENCE_STALE, SESSION_EXPIRED } from "../../../core/reasons";
-import { ConfigurationCodec } from "../../../core/wire/configuration";
-import { type Bytes, encode, Machine, onFlash, SMALL } from "./machine";
-import { type Operation, program } from "./program";
+import { type Command, DELETE_RANGE, EXPIRE, GRANT, PUT, TRANSACTION } from "../../../core/command.ts";
+import { Configuration, ROLE_VOTER } from "../../../core/configuration.ts";
+import { ENTRY_CONFIGURATION } from "../../../core/entry.ts";
+import { OPENINGS_LEVEL } from "../../../core/level.ts";
+import { OPENING_BYTES, setOwner, writeOpening } from "../../../core/opening.ts";
+import { EQUAL, TARGET_COUNT, TRANSACTION_DELETE, TRANSACTION_PUT } from "../../../core/program.ts";
+import { BAD_REQUEST, DONE, NO_SPACE, NOT_READY, SEQUENCE_STALE, SESSION_EXPIRED } from "../../../core/reasons.ts";
+import { ConfigurationCodec } from "../../../core/wire/configuration.ts";
+import { type Bytes, encode, Machine, onFlash, SMALL } from "./machine.ts";
+import { type Operation, program } from "./program.ts";
 
 const ARENA = { ...SMALL, commandKeys: 1000 };
 const RECORD = "\0u\0\x01";

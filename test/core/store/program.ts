@@ -1,6 +1,6 @@
 /** Programs of transactions, as core/program.ts describes them, written by a CBOR library. */
-import { encode } from "../cbor-x";
-import { type Bytes, bytesOf } from "./machine";
+import { encode } from "../cbor-x.ts";
+import { type Bytes, bytesOf } from "./machine.ts";
 
 export interface Comparison {
 	readonly target: number;

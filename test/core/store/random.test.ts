@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import { isDeepStrictEqual } from "node:util";
-import { type Limits, PROFILE_M } from "../../../core/limits";
-import type { Store } from "../../../core/store/store";
-import { Random } from "../../../sim/random";
-import { BalsaSubject } from "../../../sim/store/balsa-subject";
-import { StoreModel } from "../../../sim/store/model";
-import { RandomCommands } from "../../../sim/store/random-commands";
-import { Machine, onFlash, storeOf } from "./machine";
-import { Pauses, sliced } from "./sliced";
+import { type Limits, PROFILE_M } from "../../../core/limits.ts";
+import type { Store } from "../../../core/store/store.ts";
+import { Random } from "../../../sim/random.ts";
+import { BalsaSubject } from "../../../sim/store/balsa-subject.ts";
+import { StoreModel } from "../../../sim/store/model.ts";
+import { RandomCommands } from "../../../sim/store/random-commands.ts";
+import { Machine, onFlash, storeOf } from "./machine.ts";
+import { Pauses, sliced } from "./sliced.ts";
 
 /** More than the commands of a seed need. */
 const LARGE: Limits = Object.freeze({

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import { crc32c } from "../../../core/bytes";
-import { PUT, REGISTER } from "../../../core/command";
-import { ENTRY_NO_OP } from "../../../core/entry";
-import { PROFILE_M } from "../../../core/limits";
-import { BAD_REQUEST, DONE, SEQUENCE_STALE, SESSION_EXPIRED, SESSION_LIMIT } from "../../../core/reasons";
-import { encode, Machine, SMALL } from "./machine";
+import { crc32c } from "../../../core/bytes.ts";
+import { PUT, REGISTER } from "../../../core/command.ts";
+import { ENTRY_NO_OP } from "../../../core/entry.ts";
+import { PROFILE_M } from "../../../core/limits.ts";
+import { BAD_REQUEST, DONE, SEQUENCE_STALE, SESSION_EXPIRED, SESSION_LIMIT } from "../../../core/reasons.ts";
+import { encode, Machine, SMALL } from "./machine.ts";
 
 const NOTHING = new Uint8Array(0);
 

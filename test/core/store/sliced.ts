@@ -1,9 +1,9 @@
 /** Lets a store do its commands, ranges and hashes in slices of random length, as a node with a small budget does. */
 import assert from "node:assert/strict";
-import { treeEngineOf } from "../../../core/store/lsm/engine";
-import { Bookmark } from "../../../core/store/range";
-import type { Store } from "../../../core/store/store";
-import type { Random } from "../../../sim/random";
+import { treeEngineOf } from "../../../core/store/lsm/engine.ts";
+import { Bookmark } from "../../../core/store/range.ts";
+import type { Store } from "../../../core/store/store.ts";
+import type { Random } from "../../../sim/random.ts";
 
 /** How often something went on in a later turn. */
 export class Pauses {

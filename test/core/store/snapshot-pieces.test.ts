@@ -1,15 +1,15 @@
 /** Snapshots that are written while random commands are applied. */
 import assert from "node:assert/strict";
-import { DELETE, PUT } from "../../../core/command";
-import { ENTRY_COMMAND } from "../../../core/entry";
-import { type Limits, PROFILE_M } from "../../../core/limits";
-import { storeItemBytes } from "../../../core/store/snapshot";
-import { Random } from "../../../sim/random";
-import { BalsaSubject } from "../../../sim/store/balsa-subject";
-import { StoreModel } from "../../../sim/store/model";
-import { RandomCommands } from "../../../sim/store/random-commands";
-import { writeInPieces } from "../../../sim/world/pieces";
-import { encode, Machine } from "./machine";
+import { DELETE, PUT } from "../../../core/command.ts";
+import { ENTRY_COMMAND } from "../../../core/entry.ts";
+import { type Limits, PROFILE_M } from "../../../core/limits.ts";
+import { storeItemBytes } from "../../../core/store/snapshot.ts";
+import { Random } from "../../../sim/random.ts";
+import { BalsaSubject } from "../../../sim/store/balsa-subject.ts";
+import { StoreModel } from "../../../sim/store/model.ts";
+import { RandomCommands } from "../../../sim/store/random-commands.ts";
+import { writeInPieces } from "../../../sim/world/pieces.ts";
+import { encode, Machine } from "./machine.ts";
 
 /** Its history holds some transactions, but not all keys with long values. */
 const SMALL: Limits = Object.freeze({

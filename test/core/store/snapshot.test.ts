@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
 import { decodeSequence } from "cbor2";
 import * as fc from "fast-check";
-import { crc32c } from "../../../core/bytes";
-import { limitsFingerprint, PROFILE_M } from "../../../core/limits";
-import { DONE } from "../../../core/reasons";
-import { HEADER_BYTES_MAX } from "../../../core/replica/snapshot/head";
-import { SnapshotReader } from "../../../core/replica/snapshot/reader";
-import { SnapshotWriter } from "../../../core/replica/snapshot/writer";
-import { cases } from "../../cases";
-import { bytesOf, Machine, readAll, SMALL } from "./machine";
+import { crc32c } from "../../../core/bytes.ts";
+import { limitsFingerprint, PROFILE_M } from "../../../core/limits.ts";
+import { DONE } from "../../../core/reasons.ts";
+import { HEADER_BYTES_MAX } from "../../../core/replica/snapshot/head.ts";
+import { SnapshotReader } from "../../../core/replica/snapshot/reader.ts";
+import { SnapshotWriter } from "../../../core/replica/snapshot/writer.ts";
+import { cases } from "../../cases.ts";
+import { bytesOf, Machine, readAll, SMALL } from "./machine.ts";
 
 const CONFIGURATION = bytesOf("who is in");
 

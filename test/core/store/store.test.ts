@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { ENTRY_CONFIGURATION, ENTRY_NO_OP } from "../../../core/entry";
-import { PROFILE_M, PROFILE_S } from "../../../core/limits";
+import { ENTRY_CONFIGURATION, ENTRY_NO_OP } from "../../../core/entry.ts";
+import { PROFILE_M, PROFILE_S } from "../../../core/limits.ts";
 import {
 	BAD_REQUEST,
 	CONFLICT,
@@ -9,9 +9,9 @@ import {
 	KEY_TOO_LARGE,
 	NO_SPACE,
 	VALUE_TOO_LARGE,
-} from "../../../core/reasons";
-import { reserveBytes } from "../../../core/store/capacity";
-import { bytesOf, encode, Machine, SMALL, writeRange } from "./machine";
+} from "../../../core/reasons.ts";
+import { reserveBytes } from "../../../core/store/capacity.ts";
+import { bytesOf, encode, Machine, SMALL, writeRange } from "./machine.ts";
 
 const NOTHING = new Uint8Array(0);
 

@@ -1,10 +1,10 @@
 /** Commands with a position in their client's window (docs/internals/design.md#a-window-of-writes). */
 import assert from "node:assert/strict";
 import * as fc from "fast-check";
-import { DELETE, EXPIRE, PUT, REGISTER, WINDOW } from "../../../core/command";
-import { BAD_REQUEST, DONE, KEY_NOT_FOUND, OUT_OF_ORDER, SEQUENCE_STALE } from "../../../core/reasons";
-import { Store } from "../../../core/store/store";
-import { encode, Machine, SMALL } from "./machine";
+import { DELETE, EXPIRE, PUT, REGISTER, WINDOW } from "../../../core/command.ts";
+import { BAD_REQUEST, DONE, KEY_NOT_FOUND, OUT_OF_ORDER, SEQUENCE_STALE } from "../../../core/reasons.ts";
+import { Store } from "../../../core/store/store.ts";
+import { encode, Machine, SMALL } from "./machine.ts";
 
 const at = (position: number, command: Uint8Array) => (position === 0 ? command : Uint8Array.of(position, ...command));
 const putOf = (session: number, sequence: number, position: number, value = `${sequence}`) =>

@@ -1,7 +1,7 @@
 /** Arbitrary messages for property tests. */
 import * as fc from "fast-check";
-import { LAYOUTS } from "../../../core/wire/schema";
-import type { Sample } from "./samples";
+import { LAYOUTS } from "../../../core/wire/schema.ts";
+import type { Sample } from "./samples.ts";
 
 /** @returns a message of a random kind; each integer is anywhere in its field's range, and often at an edge */
 export function arbitraryMessage(): fc.Arbitrary<Sample> {

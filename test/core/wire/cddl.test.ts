@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import * as commands from "../../../core/command";
-import * as kinds from "../../../core/raft/data/messages";
-import * as requests from "../../../core/wire/client-messages";
-import { KINDS, LAYOUTS } from "../../../core/wire/schema";
-import { OPERATIONS, ruleOf } from "../store/command-samples";
-import { SAMPLES } from "./samples";
+import * as commands from "../../../core/command.ts";
+import * as kinds from "../../../core/raft/data/messages.ts";
+import * as requests from "../../../core/wire/client-messages.ts";
+import { KINDS, LAYOUTS } from "../../../core/wire/schema.ts";
+import { OPERATIONS, ruleOf } from "../store/command-samples.ts";
+import { SAMPLES } from "./samples.ts";
 
 const CDDL = readFileSync(new URL("../../../core/wire/messages.cddl", import.meta.url), "utf8");
 const CODE = CDDL.replace(/;.*$/gm, "");

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import * as fc from "fast-check";
-import { NO_ROOM } from "../../../core/bytes";
-import { Configuration } from "../../../core/configuration";
-import { ConfigurationCodec, configurationBytesMax } from "../../../core/wire/configuration";
-import { cases } from "../../cases";
-import { decode as decodeWithCborX, encode as encodeWithCborX } from "../cbor-x";
+import { NO_ROOM } from "../../../core/bytes.ts";
+import { Configuration } from "../../../core/configuration.ts";
+import { ConfigurationCodec, configurationBytesMax } from "../../../core/wire/configuration.ts";
+import { cases } from "../../cases.ts";
+import { decode as decodeWithCborX, encode as encodeWithCborX } from "../cbor-x.ts";
 
 const MEMBERS = 7;
 const codec = new ConfigurationCodec();

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { crc32c } from "../../../core/bytes";
-import { Configuration, NOBODY, ROLE_LEARNER, ROLE_VOTER } from "../../../core/configuration";
-import * as drops from "../../../core/wire/drops";
-import { BODY_OFFSET, CLIENT_ID, FRAME_BYTES, Frame, STRANGER } from "../../../core/wire/frame";
+import { crc32c } from "../../../core/bytes.ts";
+import { Configuration, NOBODY, ROLE_LEARNER, ROLE_VOTER } from "../../../core/configuration.ts";
+import * as drops from "../../../core/wire/drops.ts";
+import { BODY_OFFSET, CLIENT_ID, FRAME_BYTES, Frame, STRANGER } from "../../../core/wire/frame.ts";
 
 const HIGH = 0x01234567;
 const LOW = 0x89abcdef;

@@ -2,16 +2,16 @@
  * Random and mutated datagrams for a node and for a client, without a test framework: a million on V8 (fuzz.test.ts),
  * some thousands inside XS (test/xs/wire.xs.ts), with the same outcomes.
  */
-import { writeStringHeader } from "../../../core/byte-string";
-import { compare, copy, crc32c, fill } from "../../../core/bytes";
-import { Configuration, NOBODY, ROLE_VOTER } from "../../../core/configuration";
-import { Message } from "../../../core/raft/data/messages";
-import { ClientMessage, isPeerMessage } from "../../../core/wire/client-messages";
-import { Codec } from "../../../core/wire/codec";
-import { ACCEPTED, DROP_COUNTERS } from "../../../core/wire/drops";
-import { BODY_LIMIT, BODY_OFFSET, CLIENT_ID, FRAME_BYTES, Frame } from "../../../core/wire/frame";
-import { MUTATIONS_MAX, mutate, Random } from "../fuzz/mutation";
-import { isRequest, SAMPLES, writeBody } from "./samples";
+import { writeStringHeader } from "../../../core/byte-string.ts";
+import { compare, copy, crc32c, fill } from "../../../core/bytes.ts";
+import { Configuration, NOBODY, ROLE_VOTER } from "../../../core/configuration.ts";
+import { Message } from "../../../core/raft/data/messages.ts";
+import { ClientMessage, isPeerMessage } from "../../../core/wire/client-messages.ts";
+import { Codec } from "../../../core/wire/codec.ts";
+import { ACCEPTED, DROP_COUNTERS } from "../../../core/wire/drops.ts";
+import { BODY_LIMIT, BODY_OFFSET, CLIENT_ID, FRAME_BYTES, Frame } from "../../../core/wire/frame.ts";
+import { MUTATIONS_MAX, mutate, Random } from "../fuzz/mutation.ts";
+import { isRequest, SAMPLES, writeBody } from "./samples.ts";
 
 const BUFFER_BYTES = 1600;
 

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import { isPeerMessage } from "../../../core/wire/client-messages";
-import { DROP_REPLAY } from "../../../core/wire/drops";
-import { LAYOUTS } from "../../../core/wire/schema";
-import { cases } from "../../cases";
-import { DIGEST_OF_CLIENT, DIGEST_OF_NODE, receiveFrames, SHORT_RUN } from "./frames";
-import { isRequest } from "./samples";
+import { isPeerMessage } from "../../../core/wire/client-messages.ts";
+import { DROP_REPLAY } from "../../../core/wire/drops.ts";
+import { LAYOUTS } from "../../../core/wire/schema.ts";
+import { cases } from "../../cases.ts";
+import { DIGEST_OF_CLIENT, DIGEST_OF_NODE, receiveFrames, SHORT_RUN } from "./frames.ts";
+import { isRequest } from "./samples.ts";
 
 const FRAMES = cases(1_000_000);
 

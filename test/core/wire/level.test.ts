@@ -3,13 +3,13 @@
  * it has one kind, with the layout of a quiet-response and one more integer. The layouts in messages.cddl never change.
  */
 import assert from "node:assert/strict";
-import { FETCH_REQUEST, Message } from "../../../core/raft/data/messages";
-import { isPeerMessage } from "../../../core/wire/client-messages";
-import { Codec } from "../../../core/wire/codec";
-import { DROP_CBOR, DROP_KIND } from "../../../core/wire/drops";
-import { BODY_LIMIT, BODY_OFFSET } from "../../../core/wire/frame";
-import { LAYOUTS } from "../../../core/wire/schema";
-import { SAMPLES, writeBody } from "./samples";
+import { FETCH_REQUEST, Message } from "../../../core/raft/data/messages.ts";
+import { isPeerMessage } from "../../../core/wire/client-messages.ts";
+import { Codec } from "../../../core/wire/codec.ts";
+import { DROP_CBOR, DROP_KIND } from "../../../core/wire/drops.ts";
+import { BODY_LIMIT, BODY_OFFSET } from "../../../core/wire/frame.ts";
+import { LAYOUTS } from "../../../core/wire/schema.ts";
+import { SAMPLES, writeBody } from "./samples.ts";
 
 /** The build of level 1 does not have this kind. */
 const NEW_KIND = FETCH_REQUEST;

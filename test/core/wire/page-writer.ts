@@ -1,5 +1,5 @@
-import { writeStringHeader } from "../../../core/byte-string";
-import { copy, NO_ROOM, writeIntegers } from "../../../core/bytes";
+import { writeStringHeader } from "../../../core/byte-string.ts";
+import { copy, NO_ROOM, writeIntegers } from "../../../core/bytes.ts";
 
 const COLUMNS = 4;
 

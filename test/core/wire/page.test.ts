@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import * as fc from "fast-check";
-import { PAGE_BROKEN, PAGE_END, PAGE_PAIR, PageReader } from "../../../core/wire/page";
-import { cases } from "../../cases";
-import { encode as encodeWithCborX } from "../cbor-x";
-import { PageWriter } from "./page-writer";
+import { PAGE_BROKEN, PAGE_END, PAGE_PAIR, PageReader } from "../../../core/wire/page.ts";
+import { cases } from "../../cases.ts";
+import { encode as encodeWithCborX } from "../cbor-x.ts";
+import { PageWriter } from "./page-writer.ts";
 
 type Pair = [
 	createRevision: number,

@@ -1,7 +1,7 @@
 /** The bytes of a member's report of its problems. */
 import assert from "node:assert/strict";
-import { decodeReport, encodeReport } from "../../../core/text/problem-report";
-import type { Finding } from "../../../core/wire/problems";
+import { decodeReport, encodeReport } from "../../../core/text/problem-report.ts";
+import type { Finding } from "../../../core/wire/problems.ts";
 
 const FINDINGS: readonly Finding[] = [
 	{ code: "ALARM", name: "Küche", text: "41 °C, 5 € 🌱" },

@@ -1,11 +1,11 @@
 /** Decodes a body of any kind into a sample, for tests. */
-import { Message } from "../../../core/raft/data/messages";
-import { ClientMessage, isPeerMessage } from "../../../core/wire/client-messages";
-import { Codec } from "../../../core/wire/codec";
-import { BODY_OFFSET } from "../../../core/wire/frame";
-import { LAYOUTS } from "../../../core/wire/schema";
-import type { Sample } from "./samples";
-import { isRequest } from "./samples";
+import { Message } from "../../../core/raft/data/messages.ts";
+import { ClientMessage, isPeerMessage } from "../../../core/wire/client-messages.ts";
+import { Codec } from "../../../core/wire/codec.ts";
+import { BODY_OFFSET } from "../../../core/wire/frame.ts";
+import { LAYOUTS } from "../../../core/wire/schema.ts";
+import type { Sample } from "./samples.ts";
+import { isRequest } from "./samples.ts";
 
 /** Reads with the decoder for the body's kind. @returns the message, or the reason why it was dropped */
 export function readBody(body: Uint8Array): Sample | number {

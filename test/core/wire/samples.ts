@@ -2,12 +2,12 @@
  * Messages for tests, at least one of each kind, with readable numbers. A message has its integers in wire order,
  * beginning with the kind, and its byte strings.
  */
-import { writeStringHeader } from "../../../core/byte-string";
-import { copy } from "../../../core/bytes";
-import * as kinds from "../../../core/raft/data/messages";
-import { READ_REQUEST, READ_RESPONSE, REQUEST, RESPONSE, STATUS_RESPONSE } from "../../../core/wire/client-messages";
-import { Codec } from "../../../core/wire/codec";
-import { BODY_LIMIT, BODY_OFFSET } from "../../../core/wire/frame";
+import { writeStringHeader } from "../../../core/byte-string.ts";
+import { copy } from "../../../core/bytes.ts";
+import * as kinds from "../../../core/raft/data/messages.ts";
+import { READ_REQUEST, READ_RESPONSE, REQUEST, RESPONSE, STATUS_RESPONSE } from "../../../core/wire/client-messages.ts";
+import { Codec } from "../../../core/wire/codec.ts";
+import { BODY_LIMIT, BODY_OFFSET } from "../../../core/wire/frame.ts";
 
 export interface Sample {
 	readonly name: string;

@@ -14,16 +14,16 @@ import {
 	SESSION,
 	VALUE_LENGTH,
 	VALUE_OFFSET,
-} from "../../../core/command";
-import { Configuration, NOBODY, ROLE_VOTER, ROLE_WITNESS, ROLE_WITNESS_LEARNER } from "../../../core/configuration";
-import { isPeerMessage } from "../../../core/wire/client-messages";
-import { ConfigurationCodec } from "../../../core/wire/configuration";
-import { ACCEPTED } from "../../../core/wire/drops";
-import { CLIENT_ID, Frame } from "../../../core/wire/frame";
-import { LAYOUTS } from "../../../core/wire/schema";
-import { OPERATIONS, ruleOf } from "../store/command-samples";
-import { readBody } from "./reader";
-import { isRequest, SAMPLES, type Sample, writeBody } from "./samples";
+} from "../../../core/command.ts";
+import { Configuration, NOBODY, ROLE_VOTER, ROLE_WITNESS, ROLE_WITNESS_LEARNER } from "../../../core/configuration.ts";
+import { isPeerMessage } from "../../../core/wire/client-messages.ts";
+import { ConfigurationCodec } from "../../../core/wire/configuration.ts";
+import { ACCEPTED } from "../../../core/wire/drops.ts";
+import { CLIENT_ID, Frame } from "../../../core/wire/frame.ts";
+import { LAYOUTS } from "../../../core/wire/schema.ts";
+import { OPERATIONS, ruleOf } from "../store/command-samples.ts";
+import { readBody } from "./reader.ts";
+import { isRequest, SAMPLES, type Sample, writeBody } from "./samples.ts";
 
 /**
  * The bytes that every version of Balsa must continue to write and read. The file only grows: a change of the wire is a

@@ -4,9 +4,9 @@
  */
 import assert from "node:assert/strict";
 import { join } from "node:path";
-import { type Board, Boards, type BoardsOptions } from "../../../host/exports/testing";
-import { ROOT } from "../../../host/paths";
-import { projects } from "../../host/testing/project";
+import { type Board, Boards, type BoardsOptions } from "../../../host/exports/testing.ts";
+import { ROOT } from "../../../host/paths.ts";
+import { projects } from "../../host/testing/project.ts";
 
 const DAY_MS = 60_000 * Number(process.env["BALSA_BAD_DAY_MINUTES"] ?? 1);
 const PUMP = 4;

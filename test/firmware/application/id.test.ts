@@ -1,6 +1,6 @@
 /** `cluster.id` in the first lines of a program, long before the node of an ESP32 runs. */
 import assert from "node:assert/strict";
-import { Boards } from "../../../host/exports/testing";
+import { Boards } from "../../../host/exports/testing.ts";
 
 const program = new URL("./id.program.js", import.meta.url);
 const told = (lines: readonly string[]) => lines.filter((line) => /^(id|cluster\.id) /.test(line));

@@ -5,12 +5,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setImmediate as settle } from "node:timers/promises";
 import { compileFunction } from "node:vm";
-import { RESET_POWER_ON } from "../../../core/text/resets";
-import { Supervisor } from "../../../firmware/application/supervisor";
-import { configure } from "../../../host/build/moddable/build";
-import { ROOT } from "../../../host/paths";
-import { Timers } from "../../../platform/simulated/timers";
-import { namedSdk } from "../../sdk";
+import { RESET_POWER_ON } from "../../../core/text/resets.ts";
+import { Supervisor } from "../../../firmware/application/supervisor.ts";
+import { configure } from "../../../host/build/moddable/build.ts";
+import { ROOT } from "../../../host/paths.ts";
+import { Timers } from "../../../platform/simulated/timers.ts";
+import { namedSdk } from "../../sdk.ts";
 
 const SDK = namedSdk();
 const read = (path: string) => readFileSync(join(ROOT, path), "utf8");

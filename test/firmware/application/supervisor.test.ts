@@ -1,8 +1,8 @@
 /** Programs that fail, on simulated chips with the real firmware. */
 import assert from "node:assert/strict";
-import * as wire from "../../../core/wire/records";
-import type { Board } from "../../../host/testing/board";
-import { Boards } from "../../../host/testing/boards";
+import * as wire from "../../../core/wire/records.ts";
+import type { Board } from "../../../host/testing/board.ts";
+import { Boards } from "../../../host/testing/boards.ts";
 
 const MINUTE = 60_000;
 const TASK_WATCHDOG = 6;

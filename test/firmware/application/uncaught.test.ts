@@ -1,7 +1,7 @@
 /** A mistake that nobody catches is a crash, wherever it happens. The error of an outage or of a full store is none. */
 import assert from "node:assert/strict";
-import { type Board, Boards } from "../../../host/exports/testing";
-import { projects } from "../../host/testing/project";
+import { type Board, Boards } from "../../../host/exports/testing.ts";
+import { projects } from "../../host/testing/project.ts";
 
 const PUMP = 4;
 const PLAIN = 5;

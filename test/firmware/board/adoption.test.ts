@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { checkedLine, checkedWords } from "../../../firmware/board/serial/checked-line";
-import { Bench, CLUSTER, KEY } from "./bench";
+import { checkedLine, checkedWords } from "../../../firmware/board/serial/checked-line.ts";
+import { Bench, CLUSTER, KEY } from "./bench.ts";
 
 const OTHER = "0123456789abcdef";
 const prepare = (cluster: string) => ["prepare", cluster, "1", "1=192.168.1.11", KEY];

@@ -1,9 +1,9 @@
 /** Simulated ESP32 boards whose time the test drives, and whose consoles it types at. */
 
-import type { BoardProfile } from "../../../host/build/board-options";
-import { Air, type Datagram } from "../../../host/testing/esp32/air";
-import { Chip } from "../../../host/testing/esp32/chip";
-import { addressNumber } from "../../../platform/node/drivers/network";
+import type { BoardProfile } from "../../../host/build/board-options.ts";
+import { Air, type Datagram } from "../../../host/testing/esp32/air.ts";
+import { Chip } from "../../../host/testing/esp32/chip.ts";
+import { addressNumber } from "../../../platform/node/drivers/network.ts";
 
 export const CLUSTER = "5d1c0a7be2f94c36";
 export const KEY = "ab".repeat(32);

@@ -1,7 +1,7 @@
 /** The whole firmware of an ESP32, on simulated chips. */
 import assert from "node:assert/strict";
-import type { Chip } from "../../../host/testing/esp32/chip";
-import { Bench, CLUSTER, COMPUTER, KEY } from "./bench";
+import type { Chip } from "../../../host/testing/esp32/chip.ts";
+import { Bench, CLUSTER, COMPUTER, KEY } from "./bench.ts";
 
 const LED = 2;
 const BUTTON = 0;

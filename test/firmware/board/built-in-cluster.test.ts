@@ -1,7 +1,7 @@
 /** A build of release 0.8.0 could hold a cluster, and its boards formatted themselves. */
 import assert from "node:assert/strict";
-import { type Board, Boards } from "../../../host/exports/testing";
-import { checkOut } from "../../release/builds";
+import { type Board, Boards } from "../../../host/exports/testing.ts";
+import { checkOut } from "../../release/builds.ts";
 
 const RELEASE_0_8_0 = "52182f03";
 

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import * as fc from "fast-check";
-import { atOnce } from "../../../core/slices";
-import { type Actions, Console, isReserved } from "../../../firmware/board/serial/console";
-import { LINE_BYTES_MAX, LineReader, words } from "../../../firmware/board/serial/line";
-import { cases } from "../../cases";
+import { atOnce } from "../../../core/slices.ts";
+import { type Actions, Console, isReserved } from "../../../firmware/board/serial/console.ts";
+import { LINE_BYTES_MAX, LineReader, words } from "../../../firmware/board/serial/line.ts";
+import { cases } from "../../cases.ts";
 
 /** Types at a console, and records what it prints and what it asks of the board. */
 function terminal(more: Partial<Actions> = {}) {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { CALM_MS, Crashes } from "../../../firmware/board/crashes";
+import { CALM_MS, Crashes } from "../../../firmware/board/crashes.ts";
 
 const [POWER_ON, SOFTWARE, PANIC, TASK_WATCHDOG, BROWN_OUT] = [1, 3, 4, 6, 9];
 

@@ -1,9 +1,9 @@
 /** The mDNS of a board, judged by the codec of dns-packet. */
 import assert from "node:assert/strict";
 import { decode, encode } from "dns-packet";
-import { MDNS_GROUP, MDNS_PORT } from "../../../host/testing/esp32/radio";
-import { Random } from "../../../sim/random";
-import { Bench, CLUSTER, COMPUTER } from "./bench";
+import { MDNS_GROUP, MDNS_PORT } from "../../../host/testing/esp32/radio.ts";
+import { Random } from "../../../sim/random.ts";
+import { Bench, CLUSTER, COMPUTER } from "./bench.ts";
 
 const SERVICE = "_balsa._udp.local";
 const INSTANCE = `1-${CLUSTER}.${SERVICE}`;

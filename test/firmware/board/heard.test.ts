@@ -1,9 +1,9 @@
 /** The line of `show` about the other boards that a board hears. */
 import assert from "node:assert/strict";
-import { PROFILE_M } from "../../../core/limits";
-import { heardLine } from "../../../firmware/board/heard";
-import { CALM } from "../../../sim/options/links";
-import { World } from "../../../sim/world/world";
+import { PROFILE_M } from "../../../core/limits.ts";
+import { heardLine } from "../../../firmware/board/heard.ts";
+import { CALM } from "../../../sim/options/links.ts";
+import { World } from "../../../sim/world/world.ts";
 
 describe("the line about the members that a board hears", () => {
 	const world = new World({ seed: 2, nodes: 3, limits: PROFILE_M, flashBytes: 512 * 1024, network: CALM });

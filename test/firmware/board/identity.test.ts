@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import * as fc from "fast-check";
-import { HIGHEST_LEVEL } from "../../../core/level";
-import { PROFILE_M } from "../../../core/limits";
-import { joiningConfiguration } from "../../../core/replica/format";
-import { dottedAddress } from "../../../core/text/address-check";
+import { HIGHEST_LEVEL } from "../../../core/level.ts";
+import { PROFILE_M } from "../../../core/limits.ts";
+import { joiningConfiguration } from "../../../core/replica/format.ts";
+import { dottedAddress } from "../../../core/text/address-check.ts";
 import {
 	BadIdentity,
 	DEFAULT_PORT,
@@ -17,7 +17,7 @@ import {
 	parseMac,
 	parseMembers,
 	warningOf,
-} from "../../../firmware/board/identity";
+} from "../../../firmware/board/identity.ts";
 
 const CLUSTER = "00ff00ff12345678";
 const MAC = "240ac4000002";

@@ -4,11 +4,11 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { runInNewContext } from "node:vm";
 import { buildSync } from "esbuild";
 import type { ImprovSerial } from "improv-wifi-serial-sdk/dist/serial";
-import { SerialPort } from "../../../host/cli/boards/adopt/serial-port";
-import { version } from "../../../package.json";
-import { Desk } from "../../../scripts/harness/esp32/desk";
-import { describeXs } from "../../xs-tools";
-import { Bench } from "./bench";
+import { SerialPort } from "../../../host/cli/boards/adopt/serial-port.ts";
+import { VERSION as version } from "../../../host/paths.ts";
+import { Desk } from "../../../scripts/harness/esp32/desk.ts";
+import { describeXs } from "../../xs-tools.ts";
+import { Bench } from "./bench.ts";
 
 const TIMEOUT_MS = 120_000;
 

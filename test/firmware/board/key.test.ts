@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
-import { readSecrets } from "../../../core/journal/secret";
-import { PROFILE_S } from "../../../core/limits";
-import { keysLine, parseKey, writeKey } from "../../../firmware/board/key";
-import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
-import { SimulatedFlash } from "../../../sim/flash/simulated-flash";
-import { CALM } from "../../../sim/options/links";
-import { World } from "../../../sim/world/world";
+import { readSecrets } from "../../../core/journal/secret.ts";
+import { PROFILE_S } from "../../../core/limits.ts";
+import { keysLine, parseKey, writeKey } from "../../../firmware/board/key.ts";
+import { NODE_CIPHER } from "../../../platform/node/drivers/cipher.ts";
+import { SimulatedFlash } from "../../../sim/flash/simulated-flash.ts";
+import { CALM } from "../../../sim/options/links.ts";
+import { World } from "../../../sim/world/world.ts";
 
 const DIGITS = "0123456789abcdef".repeat(4);
 

@@ -1,12 +1,12 @@
 /** A member's second Wi-Fi network. `npm run check -- router` runs many more seeds. */
 import assert from "node:assert/strict";
-import { LEADER } from "../../../core/raft/data/role";
-import { DONE, FORBIDDEN } from "../../../core/reasons";
-import { parseKey } from "../../../firmware/board/key";
-import { Settings } from "../../../firmware/board/settings";
-import { sealOrder } from "../../../host/admin/wifi-orders";
-import type { Board } from "../../../host/testing/board";
-import { haveJoined, Site } from "../../../scripts/verify/router/outages";
+import { LEADER } from "../../../core/raft/data/role.ts";
+import { DONE, FORBIDDEN } from "../../../core/reasons.ts";
+import { parseKey } from "../../../firmware/board/key.ts";
+import { Settings } from "../../../firmware/board/settings.ts";
+import { sealOrder } from "../../../host/admin/wifi-orders.ts";
+import type { Board } from "../../../host/testing/board.ts";
+import { haveJoined, Site } from "../../../scripts/verify/router/outages.ts";
 import {
 	addRouter,
 	areTogether,
@@ -17,7 +17,7 @@ import {
 	prepared,
 	replaceRouter,
 	wrongPassword,
-} from "../../../scripts/verify/router/replacement";
+} from "../../../scripts/verify/router/replacement.ts";
 
 const THREE = { seed: 1, boards: 3 };
 const [OLD, ADDED] = [["test", ""], Object.values(NEW)];

@@ -1,8 +1,8 @@
 /** The ESP32's firmware of profile F, on simulated chips. */
 import assert from "node:assert/strict";
-import { PROFILE_F_PARTITION_BYTES } from "../../../core/limits";
-import { profileOf } from "../../../platform/node/member/profile";
-import { Bench, CLUSTER } from "./bench";
+import { PROFILE_F_PARTITION_BYTES } from "../../../core/limits.ts";
+import { profileOf } from "../../../platform/node/member/profile.ts";
+import { Bench, CLUSTER } from "./bench.ts";
 
 const benchOf = (count: number) => new Bench(count, {}, "F", PROFILE_F_PARTITION_BYTES);
 

@@ -4,20 +4,20 @@
  * board is then either the old member, unchanged, or the new member with all data of the old one.
  */
 import assert from "node:assert/strict";
-import { statusName } from "../../../core/journal/status";
-import { type Limits, PROFILE_M, PROFILE_S } from "../../../core/limits";
-import { RECOVERY_STEP, readSurvivor, type Survivor } from "../../../core/replica/recover";
-import { atOnce } from "../../../core/slices";
-import { journalOwner } from "../../../firmware/board/journal-owner";
-import { continueRecovery, objectionTo, recoverByForce, survey } from "../../../firmware/board/recovery";
-import { ADMITTED, admissionName, Settings, type TextStore } from "../../../firmware/board/settings";
-import { type MemoryFlash, NEVER, PowerCut } from "../../../sim/flash/memory-flash";
-import { SimulatedFlash } from "../../../sim/flash/simulated-flash";
-import { CALM } from "../../../sim/options/links";
-import { Random } from "../../../sim/random";
-import { World } from "../../../sim/world/world";
-import { CUTS, cutAt } from "../../core/journal/cuts";
-import { LoneFollower, put, register } from "../../core/replica/lone-follower";
+import { statusName } from "../../../core/journal/status.ts";
+import { type Limits, PROFILE_M, PROFILE_S } from "../../../core/limits.ts";
+import { RECOVERY_STEP, readSurvivor, type Survivor } from "../../../core/replica/recover.ts";
+import { atOnce } from "../../../core/slices.ts";
+import { journalOwner } from "../../../firmware/board/journal-owner.ts";
+import { continueRecovery, objectionTo, recoverByForce, survey } from "../../../firmware/board/recovery.ts";
+import { ADMITTED, admissionName, Settings, type TextStore } from "../../../firmware/board/settings.ts";
+import { type MemoryFlash, NEVER, PowerCut } from "../../../sim/flash/memory-flash.ts";
+import { SimulatedFlash } from "../../../sim/flash/simulated-flash.ts";
+import { CALM } from "../../../sim/options/links.ts";
+import { Random } from "../../../sim/random.ts";
+import { World } from "../../../sim/world/world.ts";
+import { CUTS, cutAt } from "../../core/journal/cuts.ts";
+import { LoneFollower, put, register } from "../../core/replica/lone-follower.ts";
 
 const LIMITS: Limits = { ...PROFILE_S, snapshotEvery: 96 };
 const FLASH_BYTES = 128 * 1024;

@@ -1,11 +1,11 @@
 /** The pump through outages of its router, with 5 % loss. `npm run check -- router` runs many more seeds. */
 import assert from "node:assert/strict";
-import { LEADER } from "../../../core/raft/data/role";
-import type { Board } from "../../../host/testing/board";
-import type { Boards } from "../../../host/testing/boards";
-import { haveJoined, outage, powerCut, randomFault, Site } from "../../../scripts/verify/router/outages";
-import { SIMULATED_BOARDS } from "../../../scripts/verify/source-hash";
-import { cases, trySeeds } from "../../cases";
+import { LEADER } from "../../../core/raft/data/role.ts";
+import type { Board } from "../../../host/testing/board.ts";
+import type { Boards } from "../../../host/testing/boards.ts";
+import { haveJoined, outage, powerCut, randomFault, Site } from "../../../scripts/verify/router/outages.ts";
+import { SIMULATED_BOARDS } from "../../../scripts/verify/source-hash.ts";
+import { cases, trySeeds } from "../../cases.ts";
 
 const THREE = { seed: 1, boards: 3 };
 

@@ -8,7 +8,7 @@ import {
 	OTHER_IDENTITY,
 	Settings,
 	type TextStore,
-} from "../../../firmware/board/settings";
+} from "../../../firmware/board/settings.ts";
 
 class MemoryStore implements TextStore {
 	readonly texts = new Map<string, string>();

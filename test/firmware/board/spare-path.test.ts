@@ -1,14 +1,14 @@
 /** The spare path with the real firmware on simulated chips. The router is up and forwards nothing, so no board scans. */
 import assert from "node:assert/strict";
-import type { Network } from "../../../core/ports";
-import { LEADER } from "../../../core/raft/data/role";
-import { RECEIVER_AT, SENDER_AT } from "../../../core/wire/frame";
-import { parseKey } from "../../../firmware/board/key";
-import type { Board } from "../../../host/testing/board";
-import { Boards } from "../../../host/testing/boards";
-import { addressNumber } from "../../../platform/node/drivers/network";
-import { Random } from "../../../sim/random";
-import { Bench, CLUSTER, KEY } from "./bench";
+import type { Network } from "../../../core/ports.ts";
+import { LEADER } from "../../../core/raft/data/role.ts";
+import { RECEIVER_AT, SENDER_AT } from "../../../core/wire/frame.ts";
+import { parseKey } from "../../../firmware/board/key.ts";
+import type { Board } from "../../../host/testing/board.ts";
+import { Boards } from "../../../host/testing/boards.ts";
+import { addressNumber } from "../../../platform/node/drivers/network.ts";
+import { Random } from "../../../sim/random.ts";
+import { Bench, CLUSTER, KEY } from "./bench.ts";
 
 const PUMP = new URL("../../../examples/pump/main.js", import.meta.url);
 const PIN = 4;

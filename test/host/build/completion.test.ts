@@ -2,13 +2,13 @@
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { writeCompleted } from "../../../host/build/completion/completed";
-import { needsOf } from "../../../host/build/completion/needs";
-import { poolsBeside } from "../../../host/build/completion/pools";
-import { PROFILE_MANIFESTS, type Profile, readManifest } from "../../../host/build/moddable/manifest";
-import { ROOT } from "../../../host/paths";
-import { Boards } from "../../../host/testing/boards";
-import { projects } from "../testing/project";
+import { writeCompleted } from "../../../host/build/completion/completed.ts";
+import { needsOf } from "../../../host/build/completion/needs.ts";
+import { poolsBeside } from "../../../host/build/completion/pools.ts";
+import { PROFILE_MANIFESTS, type Profile, readManifest } from "../../../host/build/moddable/manifest.ts";
+import { ROOT } from "../../../host/paths.ts";
+import { Boards } from "../../../host/testing/boards.ts";
+import { projects } from "../testing/project.ts";
 
 const balsas = (name: string) => join(ROOT, "firmware/manifests", name);
 const PAGE = 'import { servePage } from "balsa/page"; trace(typeof servePage);';

@@ -7,12 +7,12 @@ import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
-import { layoutOf } from "../../../host/build/esp32/prepare";
-import { readManifest } from "../../../host/build/moddable/manifest";
-import { CHECKED_RELEASE } from "../../../host/build/moddable/release";
-import { BUILD, ROOT } from "../../../host/paths";
-import { pathWithoutLinux } from "../../../scripts/verify/test/other-system";
-import { builtFiles } from "./moddable/esp-idf-files";
+import { layoutOf } from "../../../host/build/esp32/prepare.ts";
+import { readManifest } from "../../../host/build/moddable/manifest.ts";
+import { CHECKED_RELEASE } from "../../../host/build/moddable/release.ts";
+import { BUILD, ROOT } from "../../../host/paths.ts";
+import { pathWithoutLinux } from "../../../scripts/verify/test/other-system.ts";
+import { builtFiles } from "./moddable/esp-idf-files.ts";
 
 const BOARD = `stand-in-${process.pid}`;
 const KEY = "ab".repeat(32);
@@ -72,7 +72,7 @@ describe("the builds for an ESP32", () => {
 	}
 	function build(variables: NodeJS.ProcessEnv = {}, ...options: string[]) {
 		const env = { ...process.env, HOME: sdks, MODDABLE: sdks, IDF_PATH: sdks, ...variables };
-		const words = ["--import", "tsx", "scripts/build/esp32.ts", `esp32/${BOARD}`, "ledPin=2", ...options];
+		const words = ["scripts/build/esp32.ts", `esp32/${BOARD}`, "ledPin=2", ...options];
 		return spawnSync(process.execPath, words, { cwd: ROOT, env, encoding: "utf8", timeout: 120_000 });
 	}
 	beforeEach(() => {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { buildSync } from "esbuild";
 import { FOR_NODE, withConstants } from "../../../host/build/for-node.mjs";
-import { ROOT } from "../../../host/paths";
+import { ROOT } from "../../../host/paths.ts";
 
 describe("a bundle for Node.js", () => {
 	for (const [how, imports] of [

@@ -3,13 +3,13 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { readFileSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { loadedBy } from "../../../host/build/chip/modules";
-import { bundleProgram } from "../../../host/build/emulated/program";
-import { withJsonModules } from "../../../host/build/moddable/json-modules";
-import { readManifest } from "../../../host/build/moddable/manifest";
-import { ROOT } from "../../../host/paths";
-import { Boards } from "../../../host/testing/boards";
-import { projects } from "../testing/project";
+import { loadedBy } from "../../../host/build/chip/modules.ts";
+import { bundleProgram } from "../../../host/build/emulated/program.ts";
+import { withJsonModules } from "../../../host/build/moddable/json-modules.ts";
+import { readManifest } from "../../../host/build/moddable/manifest.ts";
+import { ROOT } from "../../../host/paths.ts";
+import { Boards } from "../../../host/testing/boards.ts";
+import { projects } from "../testing/project.ts";
 
 const TEXT = '{ "unit": "°C €" }\r\n';
 const SAVED = {

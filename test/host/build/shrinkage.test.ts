@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { shrinkage } from "../../../host/build/chip/memory";
+import { shrinkage } from "../../../host/build/chip/memory.ts";
 
 /** @returns the verdict on a run of 45 minutes */
 const judged = (usedAt: (minute: number) => number): number =>

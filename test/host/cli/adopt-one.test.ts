@@ -3,16 +3,16 @@ import assert from "node:assert/strict";
 import type { Socket } from "node:dgram";
 import { existsSync, writeFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Cluster } from "../../../application/cluster";
-import { DEFAULT_PORT } from "../../../firmware/board/identity";
-import { adopt, keyWord } from "../../../host/cli/boards/adopt/adopt";
-import { compileFirmware } from "../../../host/testing/esp32/firmware";
-import { readSecretFile } from "../../../platform/node/files/secret-file";
-import { bridge } from "../../../scripts/harness/esp32/bridge";
-import { Desk } from "../../../scripts/harness/esp32/desk";
-import { commandsIn } from "../../docs/commands";
-import { describeXs } from "../../xs-tools";
-import { runCommand } from "./in-process";
+import type { Cluster } from "../../../application/cluster.ts";
+import { DEFAULT_PORT } from "../../../firmware/board/identity.ts";
+import { adopt, keyWord } from "../../../host/cli/boards/adopt/adopt.ts";
+import { compileFirmware } from "../../../host/testing/esp32/firmware.ts";
+import { readSecretFile } from "../../../platform/node/files/secret-file.ts";
+import { bridge } from "../../../scripts/harness/esp32/bridge.ts";
+import { Desk } from "../../../scripts/harness/esp32/desk.ts";
+import { commandsIn } from "../../docs/commands.ts";
+import { describeXs } from "../../xs-tools.ts";
+import { runCommand } from "./in-process.ts";
 
 /** The last one is only a client. */
 const CHIPS = 6;

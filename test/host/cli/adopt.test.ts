@@ -1,12 +1,12 @@
 /** `balsa adopt` with the real firmware on simulated chips, over pseudo-terminals. */
 import assert from "node:assert/strict";
 import { existsSync, rmSync, statSync } from "node:fs";
-import { type Adoption, adopt } from "../../../host/cli/boards/adopt/adopt";
-import { makeSecretFile } from "../../../platform/node/files/secret-file";
-import { Desk } from "../../../scripts/harness/esp32/desk";
-import { setUp } from "../../../scripts/harness/esp32/set-up";
-import { describeXs } from "../../xs-tools";
-import { runCommand } from "./in-process";
+import { type Adoption, adopt } from "../../../host/cli/boards/adopt/adopt.ts";
+import { makeSecretFile } from "../../../platform/node/files/secret-file.ts";
+import { Desk } from "../../../scripts/harness/esp32/desk.ts";
+import { setUp } from "../../../scripts/harness/esp32/set-up.ts";
+import { describeXs } from "../../xs-tools.ts";
+import { runCommand } from "./in-process.ts";
 
 describeXs("balsa adopt", () => {
 	let desk: Desk;

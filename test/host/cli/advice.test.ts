@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { ROOT } from "../../../host/paths";
+import { ROOT } from "../../../host/paths.ts";
 
 const DESTROYS =
 	/\b(format (it|its|a later)|delete (it|keys)|remove (it to|its folder|\$\{folder)|revoke one|erase the whole)|flash --erase|--force (deletes|replaces)|balsa (format --profile|node renew)|replace the members|`wipe\\?` (this|erases)/i;

@@ -12,15 +12,15 @@ import {
 	writeFileSync,
 } from "node:fs";
 import { join } from "node:path";
-import { DONE } from "../../../core/reasons";
-import { RECOVERY_STEP } from "../../../core/replica/recover";
-import { backupText, fieldsOf, readBackup } from "../../../host/admin/backup/file";
-import { Progress } from "../../../host/admin/backup/progress";
-import { takeBackup } from "../../../host/admin/backup/state";
-import { ROOT } from "../../../host/paths";
-import { BalsaClient } from "../../../platform/node/client/client";
-import { CLUSTER_ID, HostCluster } from "./host-cluster";
-import { runCommand } from "./in-process";
+import { DONE } from "../../../core/reasons.ts";
+import { RECOVERY_STEP } from "../../../core/replica/recover.ts";
+import { backupText, fieldsOf, readBackup } from "../../../host/admin/backup/file.ts";
+import { Progress } from "../../../host/admin/backup/progress.ts";
+import { takeBackup } from "../../../host/admin/backup/state.ts";
+import { ROOT } from "../../../host/paths.ts";
+import { BalsaClient } from "../../../platform/node/client/client.ts";
+import { CLUSTER_ID, HostCluster } from "./host-cluster.ts";
+import { runCommand } from "./in-process.ts";
 
 const WRITERS = 4;
 

@@ -1,10 +1,10 @@
 /** `balsa status` in a cluster of an earlier release. */
 import assert from "node:assert/strict";
-import { BASE_LEVEL, HIGHEST_LEVEL } from "../../../core/level";
-import { raiseToBase } from "../../../host/admin/base-level";
-import { waitFor } from "../../../host/emulator/expect";
-import { Tally } from "../../sim/tally";
-import { HostCluster } from "./host-cluster";
+import { BASE_LEVEL, HIGHEST_LEVEL } from "../../../core/level.ts";
+import { raiseToBase } from "../../../host/admin/base-level.ts";
+import { waitFor } from "../../../host/emulator/expect.ts";
+import { Tally } from "../../sim/tally.ts";
+import { HostCluster } from "./host-cluster.ts";
 
 const commandIn = (text: string) => /The update is not complete: run `balsa (.*?)`/.exec(text)?.[1];
 

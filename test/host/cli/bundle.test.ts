@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { compile } from "../../../host/cli/bundle.mjs";
-import { balsa } from "./processes";
+import { balsa } from "./processes.ts";
 
 const FOLDER = join(import.meta.dirname, "../../../build/balsa");
 

@@ -1,15 +1,15 @@
 import assert from "node:assert/strict";
 import { closeSync, openSync, writeSync } from "node:fs";
-import { PROFILE_M } from "../../../core/limits";
-import { Replica } from "../../../core/replica/replica";
-import { NodeClock } from "../../../platform/node/drivers/clock";
-import { NodeEntropy } from "../../../platform/node/drivers/entropy";
-import { NodeFlash, SECTOR_BYTES } from "../../../platform/node/drivers/flash";
-import { NodeGauges } from "../../../platform/node/drivers/gauges";
-import { NodeNetwork } from "../../../platform/node/drivers/network";
-import { FakeInput } from "./fake-input";
-import { CLUSTER_ID, HostCluster } from "./host-cluster";
-import { type Outcome, runCommand } from "./in-process";
+import { PROFILE_M } from "../../../core/limits.ts";
+import { Replica } from "../../../core/replica/replica.ts";
+import { NodeClock } from "../../../platform/node/drivers/clock.ts";
+import { NodeEntropy } from "../../../platform/node/drivers/entropy.ts";
+import { NodeFlash, SECTOR_BYTES } from "../../../platform/node/drivers/flash.ts";
+import { NodeGauges } from "../../../platform/node/drivers/gauges.ts";
+import { NodeNetwork } from "../../../platform/node/drivers/network.ts";
+import { FakeInput } from "./fake-input.ts";
+import { CLUSTER_ID, HostCluster } from "./host-cluster.ts";
+import { type Outcome, runCommand } from "./in-process.ts";
 
 const run = (words: readonly string[], input = new FakeInput([])): Promise<Outcome> =>
 	runCommand(words, "latin1", input);

@@ -4,12 +4,12 @@ import { closeSync, mkdtempSync, openSync, rmSync, writeFileSync } from "node:fs
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import * as reasons from "../../../core/reasons";
-import { OPERATION_WRITE } from "../../../core/wire/client-messages";
-import { SILENT } from "../../core/client/fake-cluster";
-import { CLUSTER_ID, UdpCluster } from "../../platform/node/udp-cluster";
-import { type Outcome, runCommand } from "./in-process";
-import { balsa as child } from "./processes";
+import * as reasons from "../../../core/reasons.ts";
+import { OPERATION_WRITE } from "../../../core/wire/client-messages.ts";
+import { SILENT } from "../../core/client/fake-cluster.ts";
+import { CLUSTER_ID, UdpCluster } from "../../platform/node/udp-cluster.ts";
+import { type Outcome, runCommand } from "./in-process.ts";
+import { balsa as child } from "./processes.ts";
 
 const balsa = (...words: string[]): Promise<Outcome> => runCommand(words, "latin1");
 

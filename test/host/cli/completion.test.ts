@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { runCommand } from "./in-process";
+import { runCommand } from "./in-process.ts";
 
 /** In each shell: prints the completions of the words that follow the script. */
 const ASK: { readonly [shell: string]: string } = {

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { HostCluster } from "./host-cluster";
+import { HostCluster } from "./host-cluster.ts";
 
 describe("a deletion around the users, while a dead member keeps the cluster at level 1", () => {
 	let cluster: HostCluster;

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
-import { BalsaClient } from "../../../platform/node/client/client";
-import { until } from "../emulator/wait";
-import { runCommand } from "./in-process";
-import { Processes } from "./processes";
+import { BalsaClient } from "../../../platform/node/client/client.ts";
+import { until } from "../emulator/wait.ts";
+import { runCommand } from "./in-process.ts";
+import { Processes } from "./processes.ts";
 
 /**
  * A leader whose followers are dead says this after an election timeout. It begins no hand-over if none of them has

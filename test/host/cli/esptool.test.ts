@@ -3,10 +3,10 @@ import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
-import { flashBoard } from "../../../host/cli/boards/esptool";
-import { ROOT } from "../../../host/paths";
-import { FIRST_RELEASE } from "../../stored/golden";
-import { runCommand } from "./in-process";
+import { flashBoard } from "../../../host/cli/boards/esptool.ts";
+import { ROOT } from "../../../host/paths.ts";
+import { FIRST_RELEASE } from "../../stored/golden.ts";
+import { runCommand } from "./in-process.ts";
 
 /**
  * As in esptool 5: the common options come before the command, `read-flash` takes an address, a size and a file, and a

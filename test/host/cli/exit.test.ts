@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import * as statuses from "../../../core/journal/status";
-import * as reasons from "../../../core/reasons";
-import { explanationOf } from "../../../host/terminal/exit";
-import { adviceOf } from "../../../platform/node/member/status-words";
+import * as statuses from "../../../core/journal/status.ts";
+import * as reasons from "../../../core/reasons.ts";
+import { explanationOf } from "../../../host/terminal/exit.ts";
+import { adviceOf } from "../../../platform/node/member/status-words.ts";
 
 function numbersOf(module: object): [string, number][] {
 	return Object.entries(module).filter((entry): entry is [string, number] => typeof entry[1] === "number");

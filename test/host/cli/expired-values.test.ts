@@ -1,18 +1,18 @@
 /** A restore lets the time since the backup pass for the values that expire. */
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { Configuration, ROLE_VOTER } from "../../../core/configuration";
-import { openSurvivor } from "../../../core/replica/recover";
-import { type Backup, backupText, readBackupFile } from "../../../host/admin/backup/file";
-import { connect } from "../../../host/exports/client";
-import { imagesOfBackup } from "../../../host/launcher/restore";
-import { ImageFlash } from "../../../platform/node/member/image";
-import { profileNamed } from "../../../platform/node/member/profile";
-import { survivorOf } from "../../../platform/node/member/tree-image";
-import { Scratch } from "../../stored/golden";
-import { until } from "../emulator/wait";
-import { CLUSTER_ID, HostCluster } from "./host-cluster";
-import { runCommand } from "./in-process";
+import { Configuration, ROLE_VOTER } from "../../../core/configuration.ts";
+import { openSurvivor } from "../../../core/replica/recover.ts";
+import { type Backup, backupText, readBackupFile } from "../../../host/admin/backup/file.ts";
+import { connect } from "../../../host/exports/client.ts";
+import { imagesOfBackup } from "../../../host/launcher/restore.ts";
+import { ImageFlash } from "../../../platform/node/member/image.ts";
+import { profileNamed } from "../../../platform/node/member/profile.ts";
+import { survivorOf } from "../../../platform/node/member/tree-image.ts";
+import { Scratch } from "../../stored/golden.ts";
+import { until } from "../emulator/wait.ts";
+import { CLUSTER_ID, HostCluster } from "./host-cluster.ts";
+import { runCommand } from "./in-process.ts";
 
 const DAY_SECONDS = 86_400;
 

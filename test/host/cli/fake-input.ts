@@ -1,5 +1,5 @@
-import type { Input } from "../../../host/terminal/input";
-import { readAtMost, STDIN } from "../../../platform/node/files/limited-file";
+import type { Input } from "../../../host/terminal/input.ts";
+import { readAtMost, STDIN } from "../../../platform/node/files/limited-file.ts";
 
 /** Stdin with given content. */
 export class FakeInput implements Input {

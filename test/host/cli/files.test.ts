@@ -13,18 +13,18 @@ import {
 	symlinkSync,
 	truncateSync,
 } from "node:fs";
-import { backupText, readBackup } from "../../../host/admin/backup/file";
-import { ensureKey } from "../../../host/emulator/cluster-key";
-import { writeFlash } from "../../../host/emulator/flash-file";
-import { credentialsOf } from "../../../host/gateway/credentials";
-import { NodeFlash } from "../../../platform/node/drivers/flash";
-import { makeSecretFile } from "../../../platform/node/files/secret-file";
-import { PROFILES } from "../../../platform/node/member/profile";
-import { storeOf } from "../../../platform/node/member/restored-image";
-import { golden as oldGolden } from "../../migration/old-clusters";
-import { FIRST_RELEASE as golden, Scratch } from "../../stored/golden";
-import { CLUSTER_ID, PEERS } from "../../stored/samples";
-import { runCommand } from "./in-process";
+import { backupText, readBackup } from "../../../host/admin/backup/file.ts";
+import { ensureKey } from "../../../host/emulator/cluster-key.ts";
+import { writeFlash } from "../../../host/emulator/flash-file.ts";
+import { credentialsOf } from "../../../host/gateway/credentials.ts";
+import { NodeFlash } from "../../../platform/node/drivers/flash.ts";
+import { makeSecretFile } from "../../../platform/node/files/secret-file.ts";
+import { PROFILES } from "../../../platform/node/member/profile.ts";
+import { storeOf } from "../../../platform/node/member/restored-image.ts";
+import { golden as oldGolden } from "../../migration/old-clusters.ts";
+import { FIRST_RELEASE as golden, Scratch } from "../../stored/golden.ts";
+import { CLUSTER_ID, PEERS } from "../../stored/samples.ts";
+import { runCommand } from "./in-process.ts";
 
 const KEY = ["--secret-file", golden.path("second.key")];
 const THREE = "1=127.0.0.1:7001,2=127.0.0.1:7002,3=127.0.0.1:7003";

@@ -2,10 +2,10 @@ import assert from "node:assert/strict";
 import { closeSync, constants, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { FlashContent, FlashReport } from "../../../host/cli/node/flash/report";
-import { openLocked } from "../../../platform/node/files/locked-file";
-import { livedFlash, wornFlash } from "./flash-image";
-import { type Outcome, runCommand } from "./in-process";
+import type { FlashContent, FlashReport } from "../../../host/cli/node/flash/report.ts";
+import { openLocked } from "../../../platform/node/files/locked-file.ts";
+import { livedFlash, wornFlash } from "./flash-image.ts";
+import { type Outcome, runCommand } from "./in-process.ts";
 
 const SECTOR = 4096;
 

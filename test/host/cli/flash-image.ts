@@ -1,9 +1,9 @@
 /** Flash of a follower of profile M, for tests that read images. */
-import { REGION_LOG } from "../../../core/journal/medium/medium";
-import { PROFILE_M } from "../../../core/limits";
-import { PARTITION_BYTES } from "../../../platform/node/drivers/flash";
-import { WearingNode } from "../../../sim/bench/wear";
-import { LoneFollower, put, register } from "../../core/replica/lone-follower";
+import { REGION_LOG } from "../../../core/journal/medium/medium.ts";
+import { PROFILE_M } from "../../../core/limits.ts";
+import { PARTITION_BYTES } from "../../../platform/node/drivers/flash.ts";
+import { WearingNode } from "../../../sim/bench/wear.ts";
+import { LoneFollower, put, register } from "../../core/replica/lone-follower.ts";
 
 /** A follower that gets its entries one by one. */
 class Follower extends LoneFollower {

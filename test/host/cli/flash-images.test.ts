@@ -7,11 +7,11 @@ import assert from "node:assert/strict";
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
-import { FORMAT_MOVED, FORMAT_VERSION } from "../../../core/journal/medium/layout";
-import { PROFILE_M } from "../../../core/limits";
-import { type FlashContent, type FlashReport, reportOf } from "../../../host/cli/node/flash/report";
-import { ImageFlash } from "../../../platform/node/member/image";
-import { livedFlash, movedFlash, tornFlash } from "./flash-image";
+import { FORMAT_MOVED, FORMAT_VERSION } from "../../../core/journal/medium/layout.ts";
+import { PROFILE_M } from "../../../core/limits.ts";
+import { type FlashContent, type FlashReport, reportOf } from "../../../host/cli/node/flash/report.ts";
+import { ImageFlash } from "../../../platform/node/member/image.ts";
+import { livedFlash, movedFlash, tornFlash } from "./flash-image.ts";
 
 const FOLDER = join(import.meta.dirname, "flash-images");
 const IMAGES: { readonly [name: string]: () => Uint8Array } = {

@@ -2,14 +2,14 @@ import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { Command, PUT, REGISTER } from "../../../core/command";
-import { PROFILE_F, PROFILE_F_PARTITION_BYTES } from "../../../core/limits";
-import { RUNS_MAX, SNAPSHOTS } from "../../../core/lsm/runs";
-import { treeEngineOf } from "../../../core/store/lsm/engine";
-import type { FlashReport } from "../../../host/cli/node/flash/report";
-import { CALM } from "../../../sim/options/links";
-import { World } from "../../../sim/world/world";
-import { runCommand } from "./in-process";
+import { Command, PUT, REGISTER } from "../../../core/command.ts";
+import { PROFILE_F, PROFILE_F_PARTITION_BYTES } from "../../../core/limits.ts";
+import { RUNS_MAX, SNAPSHOTS } from "../../../core/lsm/runs.ts";
+import { treeEngineOf } from "../../../core/store/lsm/engine.ts";
+import type { FlashReport } from "../../../host/cli/node/flash/report.ts";
+import { CALM } from "../../../sim/options/links.ts";
+import { World } from "../../../sim/world/world.ts";
+import { runCommand } from "./in-process.ts";
 
 const KEYS = 600;
 

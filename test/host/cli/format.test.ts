@@ -2,12 +2,12 @@ import assert from "node:assert/strict";
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { HIGHEST_LEVEL } from "../../../core/level";
-import { OTHER_MEMBERS } from "../../../core/reasons";
-import { explanationOf } from "../../../host/terminal/exit";
-import { NodeFlash } from "../../../platform/node/drivers/flash";
-import { makeSecretFile } from "../../../platform/node/files/secret-file";
-import { type Outcome, runCommand } from "./in-process";
+import { HIGHEST_LEVEL } from "../../../core/level.ts";
+import { OTHER_MEMBERS } from "../../../core/reasons.ts";
+import { explanationOf } from "../../../host/terminal/exit.ts";
+import { NodeFlash } from "../../../platform/node/drivers/flash.ts";
+import { makeSecretFile } from "../../../platform/node/files/secret-file.ts";
+import { type Outcome, runCommand } from "./in-process.ts";
 
 describe("balsa format", () => {
 	let folder = "";

@@ -1,5 +1,5 @@
 /** The `balsa` command in the process of the test: the same code as in a child, without its start. */
-import { main } from "../../../host/cli/main";
+import { main } from "../../../host/cli/main.ts";
 
 export interface Outcome {
 	readonly code: number;

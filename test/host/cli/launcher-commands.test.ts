@@ -4,9 +4,9 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { createServer, type Server } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { parseRequest } from "../../../host/emulator/requests";
-import { UdpCluster } from "../../platform/node/udp-cluster";
-import { runCommand } from "./in-process";
+import { parseRequest } from "../../../host/emulator/requests.ts";
+import { UdpCluster } from "../../platform/node/udp-cluster.ts";
+import { runCommand } from "./in-process.ts";
 
 describe("balsa: node and net", () => {
 	let udp: UdpCluster;

@@ -1,7 +1,7 @@
 /** The commands transfer and drain, and reads from one member, with three members of a host. */
 import { strict as assert } from "node:assert";
-import { HostCluster } from "./host-cluster";
-import type { Outcome } from "./in-process";
+import { HostCluster } from "./host-cluster.ts";
+import type { Outcome } from "./in-process.ts";
 
 describe("balsa: leadership, and reads at one member", () => {
 	let cluster: HostCluster;

@@ -1,6 +1,6 @@
 /** The `balsa` commands about the time of leases, against a real member. */
 import assert from "node:assert/strict";
-import { HostCluster } from "./host-cluster";
+import { HostCluster } from "./host-cluster.ts";
 
 describe("balsa lease", () => {
 	let cluster: HostCluster;

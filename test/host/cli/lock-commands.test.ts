@@ -6,10 +6,10 @@ import { once } from "node:events";
 import { closeSync, existsSync, openSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { livingProcesses } from "../../../host/cli/locks/process-table";
-import { spawnTied } from "../../../host/system/tied";
-import { CLUSTER_ID, HostCluster } from "./host-cluster";
-import { type Outcome, runCommand } from "./in-process";
+import { livingProcesses } from "../../../host/cli/locks/process-table.ts";
+import { spawnTied } from "../../../host/system/tied.ts";
+import { CLUSTER_ID, HostCluster } from "./host-cluster.ts";
+import { type Outcome, runCommand } from "./in-process.ts";
 
 const COMMAND = join(import.meta.dirname, "../../../host/cli/balsa.mjs");
 const PAGE = join(import.meta.dirname, "../../../docs/client.md");

@@ -1,10 +1,10 @@
 /** `balsa log`: what it says about a real cluster, and about each change of a status. */
 
 import assert from "node:assert/strict";
-import { EVENT_QUIET } from "../../../core/events";
-import { LEADER } from "../../../core/raft/data/role";
-import { ClusterLog } from "../../../host/admin/events";
-import { HostCluster } from "./host-cluster";
+import { EVENT_QUIET } from "../../../core/events.ts";
+import { LEADER } from "../../../core/raft/data/role.ts";
+import { ClusterLog } from "../../../host/admin/events.ts";
+import { HostCluster } from "./host-cluster.ts";
 
 describe("balsa log", () => {
 	let cluster: HostCluster;

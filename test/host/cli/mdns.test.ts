@@ -3,12 +3,12 @@ import assert from "node:assert/strict";
 import { createSocket, type Socket } from "node:dgram";
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
-import { connect } from "../../../host/connect/connect";
-import { targetOf } from "../../../host/connect/target";
-import { clusterId } from "../../../host/terminal/parse";
-import { MDNS_GROUP, MDNS_PORT } from "../../../host/testing/esp32/radio";
-import { Bench, CLUSTER, COMPUTER } from "../../firmware/board/bench";
-import { runCommand } from "./in-process";
+import { connect } from "../../../host/connect/connect.ts";
+import { targetOf } from "../../../host/connect/target.ts";
+import { clusterId } from "../../../host/terminal/parse.ts";
+import { MDNS_GROUP, MDNS_PORT } from "../../../host/testing/esp32/radio.ts";
+import { Bench, CLUSTER, COMPUTER } from "../../firmware/board/bench.ts";
+import { runCommand } from "./in-process.ts";
 
 const OTHER = "0123456789abcdef";
 

@@ -1,12 +1,12 @@
 /** The command `balsa member`, with members of a host. */
 import { strict as assert } from "node:assert";
 import { setTimeout as pause } from "node:timers/promises";
-import { HIGHEST_LEVEL } from "../../../core/level";
-import { OUTCOME_UNKNOWN } from "../../../core/reasons";
-import { Administration } from "../../../host/admin/administration";
-import { BalsaClient } from "../../../platform/node/client/client";
-import { CLUSTER_ID, HostCluster } from "./host-cluster";
-import { type Outcome, runCommand } from "./in-process";
+import { HIGHEST_LEVEL } from "../../../core/level.ts";
+import { OUTCOME_UNKNOWN } from "../../../core/reasons.ts";
+import { Administration } from "../../../host/admin/administration.ts";
+import { BalsaClient } from "../../../platform/node/client/client.ts";
+import { CLUSTER_ID, HostCluster } from "./host-cluster.ts";
+import { type Outcome, runCommand } from "./in-process.ts";
 
 function assertDone(outcome: Outcome, out: RegExp | string): void {
 	assert.equal(outcome.code, 0, outcome.error);

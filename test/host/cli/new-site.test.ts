@@ -3,13 +3,13 @@ import assert from "node:assert/strict";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { EVENTS, linesIn, TAKEOVER, utcMsOf } from "../../../application/events/lines";
-import { checkModules } from "../../../host/build/esp32/check";
-import { findSdk } from "../../../host/build/moddable/installed";
-import { ROOT, VERSION } from "../../../host/paths";
-import { Boards } from "../../../host/testing/boards";
-import { freeBytesOf } from "../../../host/testing/usage/memory";
-import { runCommand } from "./in-process";
+import { EVENTS, linesIn, TAKEOVER, utcMsOf } from "../../../application/events/lines.ts";
+import { checkModules } from "../../../host/build/esp32/check.ts";
+import { findSdk } from "../../../host/build/moddable/installed.ts";
+import { ROOT, VERSION } from "../../../host/paths.ts";
+import { Boards } from "../../../host/testing/boards.ts";
+import { freeBytesOf } from "../../../host/testing/usage/memory.ts";
+import { runCommand } from "./in-process.ts";
 
 describe("the project of balsa new --site", () => {
 	let folder: string;

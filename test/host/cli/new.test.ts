@@ -3,9 +3,9 @@ import assert from "node:assert/strict";
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { ROOT, VERSION } from "../../../host/paths";
-import { NEW } from "../../../scripts/build/package/projects";
-import { runCommand } from "./in-process";
+import { ROOT, VERSION } from "../../../host/paths.ts";
+import { NEW } from "../../../scripts/build/package/projects.ts";
+import { runCommand } from "./in-process.ts";
 
 describe("balsa new", () => {
 	let folder: string;

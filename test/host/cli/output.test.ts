@@ -5,8 +5,8 @@ import { once } from "node:events";
 import { closeSync, openSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { escaped, inert } from "../../../host/terminal/terminal-text";
-import { CLUSTER_ID, HostCluster } from "./host-cluster";
+import { escaped, inert } from "../../../host/terminal/terminal-text.ts";
+import { CLUSTER_ID, HostCluster } from "./host-cluster.ts";
 
 const COMMAND = join(import.meta.dirname, "../../../host/cli/balsa.mjs");
 const ACTING = "ä\x1b[2J\x7f\x9b\u202e\r👩‍🔧\t";

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { mock } from "node:test";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
-import { HostCluster } from "./host-cluster";
+import { HostCluster } from "./host-cluster.ts";
 
 describe("balsa page", () => {
 	const secrets = [2, 1].map((id) => ({ id, bytes: new Uint8Array(32).fill(0xa0 + id) }));

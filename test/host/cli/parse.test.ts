@@ -9,7 +9,7 @@ import {
 	memberId,
 	peerAddresses,
 	textOf,
-} from "../../../host/terminal/parse";
+} from "../../../host/terminal/parse.ts";
 
 describe("balsa: values of the command line", () => {
 	it("accepts members with ids, or numbers them by their position", () => {

@@ -1,10 +1,10 @@
 /** Copying a URL from a page or a chat adds characters that nobody sees. */
 import assert from "node:assert/strict";
 import { join } from "node:path";
-import { openUrl, URLS } from "../../../application/alerts/records";
-import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
-import { writeSecretFile } from "../../../platform/node/files/secret-file";
-import { HostCluster } from "./host-cluster";
+import { openUrl, URLS } from "../../../application/alerts/records.ts";
+import { NODE_CIPHER } from "../../../platform/node/drivers/cipher.ts";
+import { writeSecretFile } from "../../../platform/node/files/secret-file.ts";
+import { HostCluster } from "./host-cluster.ts";
 
 const SECRET = { id: 7, bytes: Uint8Array.from({ length: 32 }, (_, at) => 7 * at) };
 const CLEAN = "http://127.0.0.1:1/topic";

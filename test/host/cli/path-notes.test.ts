@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { ENTRIES_BYTES_MAX } from "../../../core/raft/data/paths";
-import { LEADER } from "../../../core/raft/data/role";
-import { leaderOf, pathNotes, takesNothing } from "../../../host/admin/path-notes";
-import type { StatusAnswer } from "../../../platform/node/client/answers";
+import { ENTRIES_BYTES_MAX } from "../../../core/raft/data/paths.ts";
+import { LEADER } from "../../../core/raft/data/role.ts";
+import { leaderOf, pathNotes, takesNothing } from "../../../host/admin/path-notes.ts";
+import type { StatusAnswer } from "../../../platform/node/client/answers.ts";
 
 const peer = (id: number, datagramBytes: number, unanswered: number) => ({ id, datagramBytes, unanswered });
 

@@ -5,8 +5,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { freePorts } from "../../../scripts/harness/ports";
-import type { Outcome } from "./in-process";
+import { freePorts } from "../../../scripts/harness/ports.ts";
+import type { Outcome } from "./in-process.ts";
 
 const COMMAND = fileURLToPath(new URL("../../../host/cli/balsa.mjs", import.meta.url));
 

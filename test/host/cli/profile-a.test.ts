@@ -2,15 +2,15 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { Etcd3 } from "etcd3";
-import { Configuration, ROLE_VOTER } from "../../../core/configuration";
-import { PROFILE_A, PROFILE_S } from "../../../core/limits";
-import { capacityBytes, pairBytes } from "../../../core/store/capacity";
-import { Gateway } from "../../../host/gateway/gateway";
-import { formattedImage } from "../../../platform/node/member/image";
-import { flashPath } from "../../../platform/node/member/member";
-import { PROFILES, profileNamed, profileOf, profileOfFile } from "../../../platform/node/member/profile";
-import { CLUSTER_ID, HostCluster } from "./host-cluster";
-import { runCommand } from "./in-process";
+import { Configuration, ROLE_VOTER } from "../../../core/configuration.ts";
+import { PROFILE_A, PROFILE_S } from "../../../core/limits.ts";
+import { capacityBytes, pairBytes } from "../../../core/store/capacity.ts";
+import { Gateway } from "../../../host/gateway/gateway.ts";
+import { formattedImage } from "../../../platform/node/member/image.ts";
+import { flashPath } from "../../../platform/node/member/member.ts";
+import { PROFILES, profileNamed, profileOf, profileOfFile } from "../../../platform/node/member/profile.ts";
+import { CLUSTER_ID, HostCluster } from "./host-cluster.ts";
+import { runCommand } from "./in-process.ts";
 
 const A = profileNamed("A");
 const IDENTITY = { clusterHigh: 0x0ba15a00, clusterLow: 0x11223344, id: 1, incarnation: 1 };

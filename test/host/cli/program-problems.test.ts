@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { programProblems } from "../../../host/admin/program-problems";
+import { programProblems } from "../../../host/admin/program-problems.ts";
 
 describe("the failure of a program", () => {
 	const shownAfter = (minutes: number) =>

@@ -10,11 +10,11 @@ import {
 	writeFileSync,
 } from "node:fs";
 import { join } from "node:path";
-import { Configuration, ROLE_VOTER } from "../../../core/configuration";
-import { ensureFlash, FLASH_FILE_BYTES } from "../../../host/emulator/flash-file";
-import { formattedImage } from "../../../platform/node/member/image";
-import { type Outcome, runCommand } from "./in-process";
-import { balsa, Processes } from "./processes";
+import { Configuration, ROLE_VOTER } from "../../../core/configuration.ts";
+import { ensureFlash, FLASH_FILE_BYTES } from "../../../host/emulator/flash-file.ts";
+import { formattedImage } from "../../../platform/node/member/image.ts";
+import { type Outcome, runCommand } from "./in-process.ts";
+import { balsa, Processes } from "./processes.ts";
 
 /** Runs the command in this process, for tests that need no other. */
 const recover = (...words: string[]): Promise<Outcome> => runCommand(["recover", ...words]);

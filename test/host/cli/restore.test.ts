@@ -2,21 +2,21 @@
 import assert from "node:assert/strict";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { readSecrets } from "../../../core/journal/secret";
-import { STAYS_DOWN } from "../../../core/journal/superblock";
-import { BASE_LEVEL } from "../../../core/level";
-import { openSurvivor } from "../../../core/replica/recover";
-import { type Backup, backupText, readBackup, readBackupFile } from "../../../host/admin/backup/file";
-import { isUser } from "../../../host/admin/backup/users";
-import { imagesOfBackup } from "../../../host/launcher/restore";
-import { readSecretFile } from "../../../platform/node/files/secret-file";
-import { ImageFlash } from "../../../platform/node/member/image";
-import { profileNamed, profileOf } from "../../../platform/node/member/profile";
-import { survivorOf } from "../../../platform/node/member/tree-image";
-import { FIRST_RELEASE as golden, Scratch } from "../../stored/golden";
-import { CLUSTER_ID, PEERS } from "../../stored/samples";
-import { HostCluster } from "./host-cluster";
-import { type Outcome, runCommand } from "./in-process";
+import { readSecrets } from "../../../core/journal/secret.ts";
+import { STAYS_DOWN } from "../../../core/journal/superblock.ts";
+import { BASE_LEVEL } from "../../../core/level.ts";
+import { openSurvivor } from "../../../core/replica/recover.ts";
+import { type Backup, backupText, readBackup, readBackupFile } from "../../../host/admin/backup/file.ts";
+import { isUser } from "../../../host/admin/backup/users.ts";
+import { imagesOfBackup } from "../../../host/launcher/restore.ts";
+import { readSecretFile } from "../../../platform/node/files/secret-file.ts";
+import { ImageFlash } from "../../../platform/node/member/image.ts";
+import { profileNamed, profileOf } from "../../../platform/node/member/profile.ts";
+import { survivorOf } from "../../../platform/node/member/tree-image.ts";
+import { FIRST_RELEASE as golden, Scratch } from "../../stored/golden.ts";
+import { CLUSTER_ID, PEERS } from "../../stored/samples.ts";
+import { HostCluster } from "./host-cluster.ts";
+import { type Outcome, runCommand } from "./in-process.ts";
 
 const KEY = golden.path("second.key");
 /** Of a cluster of profile A with a key, a user, a lease, a preferred leader and reads under a lease. */

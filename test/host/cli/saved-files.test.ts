@@ -1,17 +1,17 @@
 /** Files as editors and other systems save them, and files that are damaged or far too large. */
 import assert from "node:assert/strict";
 import { readFileSync, truncateSync } from "node:fs";
-import { readBackup } from "../../../host/admin/backup/file";
-import { readManifest } from "../../../host/build/moddable/manifest";
-import { targetIn } from "../../../host/build/project";
-import { localTarget } from "../../../host/connect/target";
-import { ensureIdentity } from "../../../host/emulator/identity";
-import { projectAround } from "../../../host/emulator/project";
-import { readState } from "../../../host/emulator/state";
-import { credentialsOf } from "../../../host/gateway/credentials";
-import { FIRST_RELEASE as golden, Scratch } from "../../stored/golden";
-import { CLUSTER_ID, PEERS } from "../../stored/samples";
-import { runCommand } from "./in-process";
+import { readBackup } from "../../../host/admin/backup/file.ts";
+import { readManifest } from "../../../host/build/moddable/manifest.ts";
+import { targetIn } from "../../../host/build/project.ts";
+import { localTarget } from "../../../host/connect/target.ts";
+import { ensureIdentity } from "../../../host/emulator/identity.ts";
+import { projectAround } from "../../../host/emulator/project.ts";
+import { readState } from "../../../host/emulator/state.ts";
+import { credentialsOf } from "../../../host/gateway/credentials.ts";
+import { FIRST_RELEASE as golden, Scratch } from "../../stored/golden.ts";
+import { CLUSTER_ID, PEERS } from "../../stored/samples.ts";
+import { runCommand } from "./in-process.ts";
 
 /** @param text ends with a line end */
 function variantsOf(text: string): Buffer[] {

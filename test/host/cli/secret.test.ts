@@ -2,12 +2,12 @@ import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { mock } from "node:test";
-import { readBackup } from "../../../host/admin/backup/file";
-import { BalsaClient } from "../../../platform/node/client/client";
-import { readSecretFile } from "../../../platform/node/files/secret-file";
-import { esp32Image } from "../update/esp32-image";
-import { HostCluster } from "./host-cluster";
-import { runCommand } from "./in-process";
+import { readBackup } from "../../../host/admin/backup/file.ts";
+import { BalsaClient } from "../../../platform/node/client/client.ts";
+import { readSecretFile } from "../../../platform/node/files/secret-file.ts";
+import { esp32Image } from "../update/esp32-image.ts";
+import { HostCluster } from "./host-cluster.ts";
+import { runCommand } from "./in-process.ts";
 
 describe("a cluster with a key", () => {
 	const secret = { id: 1, bytes: new Uint8Array(32).fill(0xa5) };

@@ -7,12 +7,12 @@ import assert from "node:assert/strict";
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
-import { BASE_LEVEL } from "../../../core/level";
-import { BUILD } from "../../../core/raft/data/levels";
-import { openSurvivor } from "../../../core/replica/recover";
-import { ImageFlash } from "../../../platform/node/member/image";
-import { survivorOf } from "../../../platform/node/member/tree-image";
-import { type Content, KINDS, type Kind, livedMember, Served } from "./served-images";
+import { BASE_LEVEL } from "../../../core/level.ts";
+import { BUILD } from "../../../core/raft/data/levels.ts";
+import { openSurvivor } from "../../../core/replica/recover.ts";
+import { ImageFlash } from "../../../platform/node/member/image.ts";
+import { survivorOf } from "../../../platform/node/member/tree-image.ts";
+import { type Content, KINDS, type Kind, livedMember, Served } from "./served-images.ts";
 
 const FOLDER = join(import.meta.dirname, "flash-images");
 const NAMES = Object.keys(KINDS) as Kind[];

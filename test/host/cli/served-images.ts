@@ -1,21 +1,21 @@
 /** Members whose flash is kept as a golden image, and what such a member serves to a client. */
 import assert from "node:assert/strict";
-import type { Call } from "../../../core/client/call";
-import type { Client } from "../../../core/client/client";
-import { timeToLive } from "../../../core/client/leases";
-import { grant, revoke } from "../../../core/client/store-calls";
-import { PROFILE_F, PROFILE_F_PARTITION_BYTES, PROFILE_L, PROFILE_M } from "../../../core/limits";
-import { PRESENT } from "../../../core/lsm/runs";
-import { BUILD, type Build } from "../../../core/raft/data/levels";
-import { DONE, reasonName } from "../../../core/reasons";
-import type { Member } from "../../../core/replica/member";
-import { treeEngineOf } from "../../../core/store/lsm/engine";
-import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
-import { PARTITION_BYTES } from "../../../platform/node/drivers/flash";
-import { type Answer, answerOf } from "../../../sim/history/history";
-import { CALM } from "../../../sim/options/links";
-import { ClientEnd } from "../../../sim/world/client-end";
-import { World } from "../../../sim/world/world";
+import type { Call } from "../../../core/client/call.ts";
+import type { Client } from "../../../core/client/client.ts";
+import { timeToLive } from "../../../core/client/leases.ts";
+import { grant, revoke } from "../../../core/client/store-calls.ts";
+import { PROFILE_F, PROFILE_F_PARTITION_BYTES, PROFILE_L, PROFILE_M } from "../../../core/limits.ts";
+import { PRESENT } from "../../../core/lsm/runs.ts";
+import { BUILD, type Build } from "../../../core/raft/data/levels.ts";
+import { DONE, reasonName } from "../../../core/reasons.ts";
+import type { Member } from "../../../core/replica/member.ts";
+import { treeEngineOf } from "../../../core/store/lsm/engine.ts";
+import { NODE_CIPHER } from "../../../platform/node/drivers/cipher.ts";
+import { PARTITION_BYTES } from "../../../platform/node/drivers/flash.ts";
+import { type Answer, answerOf } from "../../../sim/history/history.ts";
+import { CALM } from "../../../sim/options/links.ts";
+import { ClientEnd } from "../../../sim/world/client-end.ts";
+import { World } from "../../../sim/world/world.ts";
 
 export const KINDS = Object.freeze({
 	m: { limits: PROFILE_M, flashBytes: PARTITION_BYTES },

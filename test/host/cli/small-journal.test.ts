@@ -1,22 +1,22 @@
 /** Profile A in the journal of 448 KiB that two firmware slots leave in 4 MB. */
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
-import { PUT, REGISTER } from "../../../core/command";
-import { ENTRY_HEADER_BYTES } from "../../../core/entry";
-import { planLayout, sectorRoomBytes, snapshotBytesMax } from "../../../core/journal/medium/layout";
-import { canMove } from "../../../core/journal/slot-moves";
-import { PROFILE_A } from "../../../core/limits";
-import { STORAGE_RESERVE_BYTES } from "../../../core/raft/data/proposals";
-import { DONE } from "../../../core/reasons";
-import { joiningConfiguration } from "../../../core/replica/format";
-import { capacityBytes, pairBytes } from "../../../core/store/capacity";
-import { bytesWriter, writeWhole } from "../../../platform/node/files/durable-file";
-import { formattedImage, ImageFlash } from "../../../platform/node/member/image";
-import { flashPath } from "../../../platform/node/member/member";
-import { profileNamed, profileOfFile, SMALL_PARTITION_BYTES } from "../../../platform/node/member/profile";
-import { BenchNode, formatted } from "../../../sim/bench/node";
-import { CLUSTER_ID, HostCluster } from "./host-cluster";
-import { runCommand } from "./in-process";
+import { PUT, REGISTER } from "../../../core/command.ts";
+import { ENTRY_HEADER_BYTES } from "../../../core/entry.ts";
+import { planLayout, sectorRoomBytes, snapshotBytesMax } from "../../../core/journal/medium/layout.ts";
+import { canMove } from "../../../core/journal/slot-moves.ts";
+import { PROFILE_A } from "../../../core/limits.ts";
+import { STORAGE_RESERVE_BYTES } from "../../../core/raft/data/proposals.ts";
+import { DONE } from "../../../core/reasons.ts";
+import { joiningConfiguration } from "../../../core/replica/format.ts";
+import { capacityBytes, pairBytes } from "../../../core/store/capacity.ts";
+import { bytesWriter, writeWhole } from "../../../platform/node/files/durable-file.ts";
+import { formattedImage, ImageFlash } from "../../../platform/node/member/image.ts";
+import { flashPath } from "../../../platform/node/member/member.ts";
+import { profileNamed, profileOfFile, SMALL_PARTITION_BYTES } from "../../../platform/node/member/profile.ts";
+import { BenchNode, formatted } from "../../../sim/bench/node.ts";
+import { CLUSTER_ID, HostCluster } from "./host-cluster.ts";
+import { runCommand } from "./in-process.ts";
 
 const { commandBytes, keyBytes, logBytes, valueBytes } = PROFILE_A;
 /** So many of the largest keys and values fill the store. */

@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { LEADER } from "../../../core/raft/data/role";
-import { waitFor } from "../../../host/emulator/expect";
-import { flipValue } from "../../../sim/faults/memory-strikes";
-import { CLUSTER_ID, HostCluster } from "./host-cluster";
-import { type Outcome, runCommand } from "./in-process";
+import { LEADER } from "../../../core/raft/data/role.ts";
+import { waitFor } from "../../../host/emulator/expect.ts";
+import { flipValue } from "../../../sim/faults/memory-strikes.ts";
+import { CLUSTER_ID, HostCluster } from "./host-cluster.ts";
+import { type Outcome, runCommand } from "./in-process.ts";
 
 const LIMIT_MS = 60_000;
 

@@ -1,12 +1,12 @@
 /** The output of `balsa status --json` about a member and about a leader's peers. */
 import assert from "node:assert/strict";
-import { ROLE_LEARNER, ROLE_VOTER } from "../../../core/configuration";
-import { READY } from "../../../core/journal/status";
-import { SNAPSHOT } from "../../../core/raft/data/progress";
-import { FOLLOWER, STEP_DOWN_QUORUM } from "../../../core/raft/data/role";
-import { DONE, OTHER_LIMITS, UNREACHABLE } from "../../../core/reasons";
-import { memberJson, peerJson } from "../../../host/admin/status-json";
-import { refusal } from "../../../platform/node/client/answers";
+import { ROLE_LEARNER, ROLE_VOTER } from "../../../core/configuration.ts";
+import { READY } from "../../../core/journal/status.ts";
+import { SNAPSHOT } from "../../../core/raft/data/progress.ts";
+import { FOLLOWER, STEP_DOWN_QUORUM } from "../../../core/raft/data/role.ts";
+import { DONE, OTHER_LIMITS, UNREACHABLE } from "../../../core/reasons.ts";
+import { memberJson, peerJson } from "../../../host/admin/status-json.ts";
+import { refusal } from "../../../platform/node/client/answers.ts";
 
 const MEMBER = { id: 2, address: "10.0.0.2", port: 7070 };
 

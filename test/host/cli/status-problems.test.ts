@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import { READY, RECORD_DAMAGED } from "../../../core/journal/status";
-import { FOLLOWER, LEADER } from "../../../core/raft/data/role";
-import { MEMBER_LIMIT, STATE_DIFFERS } from "../../../core/reasons";
-import { AMNESIA_ROLE } from "../../../core/wire/status";
-import { type Asked, problemsOf } from "../../../host/admin/status-problems";
+import { READY, RECORD_DAMAGED } from "../../../core/journal/status.ts";
+import { FOLLOWER, LEADER } from "../../../core/raft/data/role.ts";
+import { MEMBER_LIMIT, STATE_DIFFERS } from "../../../core/reasons.ts";
+import { AMNESIA_ROLE } from "../../../core/wire/status.ts";
+import { type Asked, problemsOf } from "../../../host/admin/status-problems.ts";
 
 function member(id: number, fields: { readonly [name: string]: number } = {}): Asked {
 	const status = { journal: READY, role: FOLLOWER, memberRole: 1, term: 3, leader: 1, appliedIndex: 9, stateHash: 7 };

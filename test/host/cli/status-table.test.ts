@@ -1,8 +1,8 @@
 /** What the status table says about a node's role. */
 import { strict as assert } from "node:assert";
-import { ROLE_LEARNER, ROLE_NONE, ROLE_VOTER, ROLE_WITNESS } from "../../../core/configuration";
-import { FOLLOWER, LEADER, PRE_CANDIDATE } from "../../../core/raft/data/role";
-import { roleText } from "../../../host/admin/status-table";
+import { ROLE_LEARNER, ROLE_NONE, ROLE_VOTER, ROLE_WITNESS } from "../../../core/configuration.ts";
+import { FOLLOWER, LEADER, PRE_CANDIDATE } from "../../../core/raft/data/role.ts";
+import { roleText } from "../../../host/admin/status-table.ts";
 
 describe("balsa: the role of a node", () => {
 	for (const [role, memberRole, witness, singleCopy, text] of [

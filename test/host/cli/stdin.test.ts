@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
 import { join } from "node:path";
-import { CLUSTER_ID, UdpCluster } from "../../platform/node/udp-cluster";
-import { runCommand } from "./in-process";
+import { CLUSTER_ID, UdpCluster } from "../../platform/node/udp-cluster.ts";
+import { runCommand } from "./in-process.ts";
 
 const COMMAND = join(import.meta.dirname, "../../../host/cli/balsa.mjs");
 

@@ -2,12 +2,12 @@ import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { COMPACTED } from "../../../core/reasons";
-import { OPERATION_RANGE } from "../../../core/wire/client-messages";
-import { readAtMost } from "../../../platform/node/files/limited-file";
-import { CLUSTER_ID, UdpCluster } from "../../platform/node/udp-cluster";
-import { FakeInput } from "./fake-input";
-import { type Outcome, runCommand } from "./in-process";
+import { COMPACTED } from "../../../core/reasons.ts";
+import { OPERATION_RANGE } from "../../../core/wire/client-messages.ts";
+import { readAtMost } from "../../../platform/node/files/limited-file.ts";
+import { CLUSTER_ID, UdpCluster } from "../../platform/node/udp-cluster.ts";
+import { FakeInput } from "./fake-input.ts";
+import { type Outcome, runCommand } from "./in-process.ts";
 
 describe("balsa: ranges, revisions, transactions and leases", () => {
 	let udp: UdpCluster;

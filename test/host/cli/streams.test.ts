@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { copyFileSync, existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { flashPath } from "../../../platform/node/member/member";
-import { CLUSTER_ID, HostCluster } from "./host-cluster";
-import { balsa } from "./processes";
+import { flashPath } from "../../../platform/node/member/member.ts";
+import { CLUSTER_ID, HostCluster } from "./host-cluster.ts";
+import { balsa } from "./processes.ts";
 
 const KEY = Buffer.from("a5".repeat(32));
 

@@ -4,11 +4,11 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { json } from "node:stream/consumers";
-import { WRITE_ROWS } from "../../../core/wire/records";
-import type { WriteTrace } from "../../../host/admin/traces";
-import { waitFor } from "../../../host/emulator/expect";
-import type { BalsaClient } from "../../../platform/node/client/client";
-import { ServedCluster } from "../gateway/served-cluster";
+import { WRITE_ROWS } from "../../../core/wire/records.ts";
+import type { WriteTrace } from "../../../host/admin/traces.ts";
+import { waitFor } from "../../../host/emulator/expect.ts";
+import type { BalsaClient } from "../../../platform/node/client/client.ts";
+import { ServedCluster } from "../gateway/served-cluster.ts";
 
 interface ExportedSpan {
 	name: string;

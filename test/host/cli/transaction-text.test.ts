@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { parseTransaction, parseWrites } from "../../../host/cli/keys/transaction-text";
+import { parseTransaction, parseWrites } from "../../../host/cli/keys/transaction-text.ts";
 
 const bytes = (text: string): Uint8Array => Uint8Array.from(Buffer.from(text, "latin1"));
 const parse = (...lines: string[]) => parseTransaction(Buffer.from(lines.join("\n")), false);

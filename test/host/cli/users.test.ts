@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { commandsIn } from "../../docs/commands";
-import { HostCluster } from "./host-cluster";
-import { type Outcome, runCommand } from "./in-process";
+import { commandsIn } from "../../docs/commands.ts";
+import { HostCluster } from "./host-cluster.ts";
+import { type Outcome, runCommand } from "./in-process.ts";
 
 describe("keys beside the records of users", () => {
 	let cluster: HostCluster;

@@ -5,8 +5,8 @@ import { once } from "node:events";
 import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import { main } from "../../../host/cli/main";
-import { CLUSTER_ID, HostCluster } from "./host-cluster";
+import { main } from "../../../host/cli/main.ts";
+import { CLUSTER_ID, HostCluster } from "./host-cluster.ts";
 
 const COMMAND = fileURLToPath(new URL("../../../host/cli/balsa.mjs", import.meta.url));
 /** Reports each printed line on stderr, so that a writer need not outrun the watch on a busy machine. */

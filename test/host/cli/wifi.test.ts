@@ -3,16 +3,16 @@ import assert from "node:assert/strict";
 import type { Socket } from "node:dgram";
 import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { DEFAULT_PORT } from "../../../firmware/board/identity";
-import { adopt } from "../../../host/cli/boards/adopt/adopt";
-import { bridge } from "../../../scripts/harness/esp32/bridge";
-import { Desk } from "../../../scripts/harness/esp32/desk";
-import { blocksOf } from "../../boards/blocks";
-import { commandsIn } from "../../docs/commands";
-import { describeXs } from "../../xs-tools";
-import { withVariables } from "../connect/variables";
-import { HostCluster } from "./host-cluster";
-import { runCommand } from "./in-process";
+import { DEFAULT_PORT } from "../../../firmware/board/identity.ts";
+import { adopt } from "../../../host/cli/boards/adopt/adopt.ts";
+import { bridge } from "../../../scripts/harness/esp32/bridge.ts";
+import { Desk } from "../../../scripts/harness/esp32/desk.ts";
+import { blocksOf } from "../../boards/blocks.ts";
+import { commandsIn } from "../../docs/commands.ts";
+import { describeXs } from "../../xs-tools.ts";
+import { withVariables } from "../connect/variables.ts";
+import { HostCluster } from "./host-cluster.ts";
+import { runCommand } from "./in-process.ts";
 
 const LONGEST = { ssid: "é".repeat(16), password: "€".repeat(21) };
 

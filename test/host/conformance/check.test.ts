@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import { Counter } from "../../../examples/counter";
-import { stateLimitBytes } from "../../../host/conformance/check";
-import { PROFILE_A, PROFILE_F, PROFILE_L, PROFILE_M, PROFILE_S } from "../../../host/exports/core";
-import { checkStateMachine, type StateMachineOptions } from "../../../host/exports/testing";
-import { blocksOf, page } from "../../docs/references";
-import { Tape } from "./tape";
+import { Counter } from "../../../examples/counter.ts";
+import { stateLimitBytes } from "../../../host/conformance/check.ts";
+import { PROFILE_A, PROFILE_F, PROFILE_L, PROFILE_M, PROFILE_S } from "../../../host/exports/core.ts";
+import { checkStateMachine, type StateMachineOptions } from "../../../host/exports/testing.ts";
+import { blocksOf, page } from "../../docs/references.ts";
+import { Tape } from "./tape.ts";
 
 const TAPE: StateMachineOptions = {
 	limits: PROFILE_A,

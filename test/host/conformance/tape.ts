@@ -6,7 +6,7 @@ import {
 	NO_SPACE,
 	Reply,
 	type StateMachine,
-} from "../../../host/exports/core";
+} from "../../../host/exports/core.ts";
 
 const ITEM_BYTES = 1400;
 

@@ -3,11 +3,11 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { add, update } from "../../../application/recipes/all";
-import { ClusterError, type ConnectOptions, connect, Lock, type RemoteCluster } from "../../../host/exports/client";
-import { secretText } from "../../../platform/node/files/secret-file";
-import { CLUSTER_ID, HostCluster } from "../cli/host-cluster";
-import { withVariables } from "./variables";
+import { add, update } from "../../../application/recipes/all.ts";
+import { ClusterError, type ConnectOptions, connect, Lock, type RemoteCluster } from "../../../host/exports/client.ts";
+import { secretText } from "../../../platform/node/files/secret-file.ts";
+import { CLUSTER_ID, HostCluster } from "../cli/host-cluster.ts";
+import { withVariables } from "./variables.ts";
 
 let members: HostCluster;
 let warnings: string[];

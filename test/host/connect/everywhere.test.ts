@@ -2,13 +2,13 @@
 import assert from "node:assert/strict";
 import { mock } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
-import { add, Queue, share, timeOfDay } from "../../../application/recipes/all";
-import { Scout } from "../../../core/client/scout";
-import { PROFILE_A } from "../../../core/limits";
-import { connect, Lock, type RemoteCluster } from "../../../host/exports/client";
-import { PROFILES } from "../../../platform/node/member/profile";
-import { runEverywhere } from "../../application/everywhere";
-import { CLUSTER_ID, HostCluster } from "../cli/host-cluster";
+import { add, Queue, share, timeOfDay } from "../../../application/recipes/all.ts";
+import { Scout } from "../../../core/client/scout.ts";
+import { PROFILE_A } from "../../../core/limits.ts";
+import { connect, Lock, type RemoteCluster } from "../../../host/exports/client.ts";
+import { PROFILES } from "../../../platform/node/member/profile.ts";
+import { runEverywhere } from "../../application/everywhere.ts";
+import { CLUSTER_ID, HostCluster } from "../cli/host-cluster.ts";
 
 describe("the Cluster of connect()", () => {
 	let members: HostCluster;

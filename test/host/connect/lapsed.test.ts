@@ -1,8 +1,8 @@
 /** The watch of a computer that no leader answers. */
 import assert from "node:assert/strict";
-import { connect } from "../../../host/exports/client";
-import { CLUSTER_ID, HostCluster } from "../cli/host-cluster";
-import { until } from "../emulator/wait";
+import { connect } from "../../../host/exports/client.ts";
+import { CLUSTER_ID, HostCluster } from "../cli/host-cluster.ts";
+import { until } from "../emulator/wait.ts";
 
 describe("a watch on a computer", () => {
 	it("drops a key whose lease has lapsed in an outage, and has it again with the leader", async function () {

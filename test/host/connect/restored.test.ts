@@ -1,16 +1,16 @@
 /** What a computer does in a restored cluster, whose revisions and ids of leases have up to 48 bits. */
 import assert from "node:assert/strict";
-import { Queue } from "../../../application/recipes/all";
-import { backupText, readBackupFile } from "../../../host/admin/backup/file";
-import { waitersOf } from "../../../host/admin/update/job-site";
-import { connect, type RemoteCluster } from "../../../host/exports/client";
-import { Overview } from "../../../host/page/server/overview";
-import { ViewServer } from "../../../host/page/server/server";
-import type { BalsaClient } from "../../../platform/node/client/client";
-import { clusterIdText } from "../../../platform/node/drivers/cluster-id";
-import { FIRST_RELEASE, Scratch } from "../../stored/golden";
-import { HostCluster } from "../cli/host-cluster";
-import { until } from "../emulator/wait";
+import { Queue } from "../../../application/recipes/all.ts";
+import { backupText, readBackupFile } from "../../../host/admin/backup/file.ts";
+import { waitersOf } from "../../../host/admin/update/job-site.ts";
+import { connect, type RemoteCluster } from "../../../host/exports/client.ts";
+import { Overview } from "../../../host/page/server/overview.ts";
+import { ViewServer } from "../../../host/page/server/server.ts";
+import type { BalsaClient } from "../../../platform/node/client/client.ts";
+import { clusterIdText } from "../../../platform/node/drivers/cluster-id.ts";
+import { FIRST_RELEASE, Scratch } from "../../stored/golden.ts";
+import { HostCluster } from "../cli/host-cluster.ts";
+import { until } from "../emulator/wait.ts";
 
 const WAIT_MS = 60_000;
 /** It has 15 decimal digits, and begins with a letter in a key. */

@@ -1,8 +1,8 @@
 /** The real commands, on simulated boards of which two have the same id. */
 import assert from "node:assert/strict";
-import { Computer, serialPortOf } from "../../site/computer";
-import { Dice } from "../../site/dice";
-import { start } from "../testing/alert-site";
+import { Computer, serialPortOf } from "../../site/computer.ts";
+import { Dice } from "../../site/dice.ts";
+import { start } from "../testing/alert-site.ts";
 
 describe("a client that knows a replaced board", () => {
 	it("finds the successor, which leads from a new address", async function () {

@@ -2,13 +2,13 @@
 import assert from "node:assert/strict";
 import { Socket } from "node:dgram";
 import { setTimeout as sleep } from "node:timers/promises";
-import { Queue } from "../../../application/recipes/all";
-import { sortable } from "../../../core/client/recipes/names";
-import { type Limits, PROFILE_A, PROFILE_F, PROFILE_L } from "../../../core/limits";
-import { connect, type RemoteCluster } from "../../../host/exports/client";
-import type { RemoteHost } from "../../../platform/node/client/remote-host";
-import { PROFILES } from "../../../platform/node/member/profile";
-import { CLUSTER_ID, HostCluster } from "../cli/host-cluster";
+import { Queue } from "../../../application/recipes/all.ts";
+import { sortable } from "../../../core/client/recipes/names.ts";
+import { type Limits, PROFILE_A, PROFILE_F, PROFILE_L } from "../../../core/limits.ts";
+import { connect, type RemoteCluster } from "../../../host/exports/client.ts";
+import type { RemoteHost } from "../../../platform/node/client/remote-host.ts";
+import { PROFILES } from "../../../platform/node/member/profile.ts";
+import { CLUSTER_ID, HostCluster } from "../cli/host-cluster.ts";
 
 let members: HostCluster;
 let own: RemoteCluster;

@@ -1,8 +1,8 @@
 /** What the launcher makes of the console of a board with an application. */
 import assert from "node:assert/strict";
-import { ApplicationOutput } from "../../../host/emulator/application-lines";
-import { Crashes } from "../../../host/launcher/screen/crashes";
-import { Watch } from "../../../host/launcher/screen/watch";
+import { ApplicationOutput } from "../../../host/emulator/application-lines.ts";
+import { Crashes } from "../../../host/launcher/screen/crashes.ts";
+import { Watch } from "../../../host/launcher/screen/watch.ts";
 
 /** @returns what people read of these lines of board 3, without the time of day */
 function told(...lines: string[]): string[] {

@@ -5,16 +5,16 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, truncateSync } from "nod
 import { createConnection } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { Cluster, type ClusterOptions } from "../../../host/emulator/cluster";
-import type { ControlReply } from "../../../host/emulator/control-server";
-import { FLASH_FILE_BYTES } from "../../../host/emulator/flash-file";
-import type { ControlRequest } from "../../../host/emulator/requests";
-import { readState } from "../../../host/emulator/state";
-import { NodeFlash } from "../../../platform/node/drivers/flash";
-import { describeXs } from "../../xs-tools";
-import { HostProcess } from "./switch/fake-board";
-import { build } from "./tiny-firmware";
-import { isAlive, processState, until } from "./wait";
+import { Cluster, type ClusterOptions } from "../../../host/emulator/cluster.ts";
+import type { ControlReply } from "../../../host/emulator/control-server.ts";
+import { FLASH_FILE_BYTES } from "../../../host/emulator/flash-file.ts";
+import type { ControlRequest } from "../../../host/emulator/requests.ts";
+import { readState } from "../../../host/emulator/state.ts";
+import { NodeFlash } from "../../../platform/node/drivers/flash.ts";
+import { describeXs } from "../../xs-tools.ts";
+import { HostProcess } from "./switch/fake-board.ts";
+import { build } from "./tiny-firmware.ts";
+import { isAlive, processState, until } from "./wait.ts";
 
 describeXs("cluster of boards", () => {
 	let folder: string;

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { APPEND_REQUEST } from "../../../core/raft/data/messages";
-import { LAYOUTS } from "../../../core/wire/schema";
-import { datagramsOf, dissect, rulesOf } from "../../../scripts/harness/dissect";
+import { APPEND_REQUEST } from "../../../core/raft/data/messages.ts";
+import { LAYOUTS } from "../../../core/wire/schema.ts";
+import { datagramsOf, dissect, rulesOf } from "../../../scripts/harness/dissect.ts";
 
 const ROOT = new URL("../../../", import.meta.url);
 const RULES = rulesOf(readFileSync(new URL("core/wire/messages.cddl", ROOT), "utf8"));

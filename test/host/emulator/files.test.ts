@@ -2,12 +2,12 @@ import assert from "node:assert/strict";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { HIGHEST_LEVEL } from "../../../core/level";
-import { BoundedLog } from "../../../host/emulator/bounded-log";
-import { ensureFlash, FLASH_FILE_BYTES, writeEraseTime, writeSeed } from "../../../host/emulator/flash-file";
-import { ensureIdentity } from "../../../host/emulator/identity";
-import { readState, statePath } from "../../../host/emulator/state";
-import { PARTITION_BYTES } from "../../../platform/node/drivers/flash";
+import { HIGHEST_LEVEL } from "../../../core/level.ts";
+import { BoundedLog } from "../../../host/emulator/bounded-log.ts";
+import { ensureFlash, FLASH_FILE_BYTES, writeEraseTime, writeSeed } from "../../../host/emulator/flash-file.ts";
+import { ensureIdentity } from "../../../host/emulator/identity.ts";
+import { readState, statePath } from "../../../host/emulator/state.ts";
+import { PARTITION_BYTES } from "../../../platform/node/drivers/flash.ts";
 
 describe("cluster: files", () => {
 	let folder: string;

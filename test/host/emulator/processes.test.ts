@@ -3,11 +3,11 @@ import assert from "node:assert/strict";
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { readState, statePath } from "../../../host/emulator/state";
-import { checkNewFolder } from "../../../host/launcher/new-folder";
-import { pathWithoutLinux } from "../../../scripts/verify/test/other-system";
-import { Program } from "../../boards/program";
-import { isAlive, until } from "./wait";
+import { readState, statePath } from "../../../host/emulator/state.ts";
+import { checkNewFolder } from "../../../host/launcher/new-folder.ts";
+import { pathWithoutLinux } from "../../../scripts/verify/test/other-system.ts";
+import { Program } from "../../boards/program.ts";
+import { isAlive, until } from "./wait.ts";
 
 describe("balsa start --processes", () => {
 	let folder: string;

@@ -5,10 +5,10 @@ import { once } from "node:events";
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { currentFolder, noteElsewhere, projectAround } from "../../../host/emulator/project";
-import { CLUSTER_FOLDER } from "../../../host/emulator/state";
-import { ROOT } from "../../../host/paths";
-import { until } from "./wait";
+import { currentFolder, noteElsewhere, projectAround } from "../../../host/emulator/project.ts";
+import { CLUSTER_FOLDER } from "../../../host/emulator/state.ts";
+import { ROOT } from "../../../host/paths.ts";
+import { until } from "./wait.ts";
 
 describe("a project", () => {
 	const before = process.cwd();

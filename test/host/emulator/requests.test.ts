@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import * as fc from "fast-check";
-import { parseRequest } from "../../../host/emulator/requests";
+import { parseRequest } from "../../../host/emulator/requests.ts";
 
 describe("cluster: requests", () => {
 	const accepts = (request: object) => assert.deepEqual(parseRequest(JSON.stringify(request)), request);

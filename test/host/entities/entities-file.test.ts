@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { readEntities } from "../../../host/entities/entities-file";
+import { readEntities } from "../../../host/entities/entities-file.ts";
 
 const CLEAN = '{\n"a": { "type": "sensor", "name": "Küche €", "unit": "°C" }\n}';
 const ENTITY = { key: "a", type: "sensor", name: "Küche €", unit: "°C" };

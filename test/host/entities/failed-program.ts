@@ -1,7 +1,7 @@
-import { encodeReport } from "../../../core/text/problem-report";
-import { type Finding, RECORD_BYTES_MAX } from "../../../core/wire/problems";
-import { BalsaMember } from "../../../platform/node/member/member";
-import type { HostCluster } from "../cli/host-cluster";
+import { encodeReport } from "../../../core/text/problem-report.ts";
+import { type Finding, RECORD_BYTES_MAX } from "../../../core/wire/problems.ts";
+import { BalsaMember } from "../../../platform/node/member/member.ts";
+import type { HostCluster } from "../cli/host-cluster.ts";
 
 /** Restarts a member. @returns a function that makes it report a failed program, as its supervisor would */
 export async function withProgram(cluster: HostCluster, id: number): Promise<(kind?: number, error?: string) => void> {

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
-import { Health } from "../../../host/entities/health";
-import { BalsaClient } from "../../../platform/node/client/client";
-import { parseClusterId } from "../../../platform/node/drivers/cluster-id";
-import { CLUSTER_ID, HostCluster } from "../cli/host-cluster";
-import { report } from "./failed-program";
+import { Health } from "../../../host/entities/health.ts";
+import { BalsaClient } from "../../../platform/node/client/client.ts";
+import { parseClusterId } from "../../../platform/node/drivers/cluster-id.ts";
+import { CLUSTER_ID, HostCluster } from "../cli/host-cluster.ts";
+import { report } from "./failed-program.ts";
 
 /** Longer than mocha waits, so a question with the client's own time limit fails the test. */
 const HOUR_MS = 3_600_000;

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { DONE } from "../../../core/reasons";
-import type { BalsaClient } from "../../../platform/node/client/client";
+import { DONE } from "../../../core/reasons.ts";
+import type { BalsaClient } from "../../../platform/node/client/client.ts";
 
 const WAIT_MS = 60_000;
 

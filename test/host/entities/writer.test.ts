@@ -1,8 +1,8 @@
 /** The writer in front of slow boards. A simulated clock gives each write an exact duration. */
 import assert from "node:assert/strict";
-import { DONE } from "../../../core/reasons";
-import { Writer } from "../../../host/entities/writer";
-import type { BalsaClient } from "../../../platform/node/client/client";
+import { DONE } from "../../../core/reasons.ts";
+import { Writer } from "../../../host/entities/writer.ts";
+import type { BalsaClient } from "../../../platform/node/client/client.ts";
 
 const TIMEOUT_MS = 5000;
 

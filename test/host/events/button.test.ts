@@ -1,6 +1,6 @@
 /** A button on the page of simulated boards. */
 import assert from "node:assert/strict";
-import { start } from "../testing/alert-site";
+import { start } from "../testing/alert-site.ts";
 
 async function site() {
 	const acts: number[] = [];

@@ -3,11 +3,11 @@ import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { EVENTS } from "../../../application/events/lines";
-import { eventLinesAmong, eventsIn } from "../../../host/entities/events";
-import { VERSION } from "../../../host/paths";
-import { Boards } from "../../../host/testing/boards";
-import { runCommand } from "../cli/in-process";
+import { EVENTS } from "../../../application/events/lines.ts";
+import { eventLinesAmong, eventsIn } from "../../../host/entities/events.ts";
+import { VERSION } from "../../../host/paths.ts";
+import { Boards } from "../../../host/testing/boards.ts";
+import { runCommand } from "../cli/in-process.ts";
 
 const MINUTE_MS = 60_000;
 const FLOAT = 1;

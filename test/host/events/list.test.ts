@@ -1,13 +1,13 @@
 /** The list of events on simulated boards. test/site/events.ts has it under random faults. */
 import assert from "node:assert/strict";
-import { EVENTS, type Line, SHARD_BYTES, STANDING, stampOf } from "../../../application/events/lines";
-import { bytesOfLines, linesOf, withLine } from "../../../application/events/room";
-import { THE_SITE } from "../../../core/wire/problems";
-import { eventsIn, withPowerCuts } from "../../../host/entities/events";
-import type { Board } from "../../../host/testing/board";
-import { Random } from "../../../sim/random";
-import { MINUTE_MS, start } from "../testing/alert-site";
-import type { Kit } from "../testing/problem-site";
+import { EVENTS, type Line, SHARD_BYTES, STANDING, stampOf } from "../../../application/events/lines.ts";
+import { bytesOfLines, linesOf, withLine } from "../../../application/events/room.ts";
+import { THE_SITE } from "../../../core/wire/problems.ts";
+import { eventsIn, withPowerCuts } from "../../../host/entities/events.ts";
+import type { Board } from "../../../host/testing/board.ts";
+import { Random } from "../../../sim/random.ts";
+import { MINUTE_MS, start } from "../testing/alert-site.ts";
+import type { Kit } from "../testing/problem-site.ts";
 
 const BOOTS = [1, 2, 3].map((id) => `Board ${id} started when its power came on`);
 

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { EventEmitter } from "node:events";
 import { mock } from "node:test";
 import { type ServerUnaryCall, status } from "@grpc/grpc-js";
-import { unary } from "../../../host/gateway/calls";
+import { unary } from "../../../host/gateway/calls.ts";
 
 describe("the time of a call of the gateway", () => {
 	beforeEach(() => mock.method(Date, "now", () => 0));

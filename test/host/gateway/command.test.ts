@@ -3,11 +3,11 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { ROOT } from "../../../host/paths";
-import { EtcdClient } from "../../../scripts/harness/etcd-client";
-import { CLUSTER_ID, HostCluster } from "../cli/host-cluster";
-import { runCommand } from "../cli/in-process";
-import { balsa } from "../cli/processes";
+import { ROOT } from "../../../host/paths.ts";
+import { EtcdClient } from "../../../scripts/harness/etcd-client.ts";
+import { CLUSTER_ID, HostCluster } from "../cli/host-cluster.ts";
+import { runCommand } from "../cli/in-process.ts";
+import { balsa } from "../cli/processes.ts";
 
 describe("balsa gateway", () => {
 	let cluster: HostCluster;

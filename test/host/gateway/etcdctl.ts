@@ -1,7 +1,7 @@
 /** Debian's etcdctl against any server of etcd's API. */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { findProgram } from "../../../scripts/harness/etcd-program";
+import { findProgram } from "../../../scripts/harness/etcd-program.ts";
 
 const ETCDCTL = findProgram("etcdctl");
 export const ETCD = findProgram("etcd");

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { describeEtcdctl, etcdctl } from "./etcdctl";
-import { Running } from "./running";
-import { ServedCluster } from "./served-cluster";
+import { describeEtcdctl, etcdctl } from "./etcdctl.ts";
+import { Running } from "./running.ts";
+import { ServedCluster } from "./served-cluster.ts";
 
 describeEtcdctl("etcdctl goes on when a gateway or the leader dies", () => {
 	let served: ServedCluster;

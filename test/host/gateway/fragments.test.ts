@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
-import { Gateway } from "../../../host/gateway/gateway";
-import { PROFILES } from "../../../platform/node/member/profile";
-import { EtcdClient } from "../../../scripts/harness/etcd-client";
-import { HostCluster } from "../cli/host-cluster";
+import { Gateway } from "../../../host/gateway/gateway.ts";
+import { PROFILES } from "../../../platform/node/member/profile.ts";
+import { EtcdClient } from "../../../scripts/harness/etcd-client.ts";
+import { HostCluster } from "../cli/host-cluster.ts";
 
 /** A multiple of the operations of a transaction. */
 const DELETIONS = 1024;

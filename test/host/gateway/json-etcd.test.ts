@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import type { OutgoingHttpHeaders } from "node:http";
-import { EtcdClient } from "../../../scripts/harness/etcd-client";
-import { EtcdProgram } from "../../../scripts/harness/etcd-program";
-import { describeEtcdctl, ETCD } from "./etcdctl";
-import { ask, base64 } from "./http";
-import { ServedCluster } from "./served-cluster";
+import { EtcdClient } from "../../../scripts/harness/etcd-client.ts";
+import { EtcdProgram } from "../../../scripts/harness/etcd-program.ts";
+import { describeEtcdctl, ETCD } from "./etcdctl.ts";
+import { ask, base64 } from "./http.ts";
+import { ServedCluster } from "./served-cluster.ts";
 
 const [A, B, C] = ["a", "b", "c"].map(base64);
 /** What each cluster has of its own. */

@@ -5,11 +5,11 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { promisify } from "node:util";
-import { ROUTES } from "../../../host/gateway/json/routes";
-import { ROOT } from "../../../host/paths";
-import { EtcdClient } from "../../../scripts/harness/etcd-client";
-import { ask, base64, begin, curl, linesOf } from "./http";
-import { ServedCluster } from "./served-cluster";
+import { ROUTES } from "../../../host/gateway/json/routes.ts";
+import { ROOT } from "../../../host/paths.ts";
+import { EtcdClient } from "../../../scripts/harness/etcd-client.ts";
+import { ask, base64, begin, curl, linesOf } from "./http.ts";
+import { ServedCluster } from "./served-cluster.ts";
 
 const MODULES = join(ROOT, "build/etcd3gw/usr/lib/python3/dist-packages");
 const [A, B, C] = ["a", "b", "c"].map(base64);

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
-import { withPrefix } from "../../../platform/node/client/client";
-import { EtcdClient } from "../../../scripts/harness/etcd-client";
-import { placesAt } from "./many-watches";
-import { ServedCluster } from "./served-cluster";
+import { withPrefix } from "../../../platform/node/client/client.ts";
+import { EtcdClient } from "../../../scripts/harness/etcd-client.ts";
+import { placesAt } from "./many-watches.ts";
+import { ServedCluster } from "./served-cluster.ts";
 
 describe("the gateway's services Lock and Election", () => {
 	let served: ServedCluster;

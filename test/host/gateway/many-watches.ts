@@ -1,11 +1,11 @@
 /** 2,000 watches through one gateway, with native watches beside them, while the leader and the gateway die. */
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
-import { DONE } from "../../../core/reasons";
-import { METRIC_WATCHES } from "../../../core/wire/records";
-import type { Gateway } from "../../../host/gateway/gateway";
-import type { BalsaClient } from "../../../platform/node/client/client";
-import { keysNamed, WatchClient } from "./watch-client";
+import { DONE } from "../../../core/reasons.ts";
+import { METRIC_WATCHES } from "../../../core/wire/records.ts";
+import type { Gateway } from "../../../host/gateway/gateway.ts";
+import type { BalsaClient } from "../../../platform/node/client/client.ts";
+import { keysNamed, WatchClient } from "./watch-client.ts";
 
 const WATCHES = 2000;
 const STREAMS = 4;

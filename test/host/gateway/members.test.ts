@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { describeEtcdctl, etcdctl } from "./etcdctl";
-import { ServedCluster } from "./served-cluster";
+import { describeEtcdctl, etcdctl } from "./etcdctl.ts";
+import { ServedCluster } from "./served-cluster.ts";
 
 describeEtcdctl("etcdctl at the gateway", () => {
 	let served: ServedCluster;

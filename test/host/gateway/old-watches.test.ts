@@ -1,13 +1,13 @@
 /** Watches that continue from a revision which the members' history no longer has. */
 import assert from "node:assert/strict";
 import { join } from "node:path";
-import { Gateway } from "../../../host/gateway/gateway";
-import { type BalsaClient, withPrefix } from "../../../platform/node/client/client";
-import { HostCluster } from "../cli/host-cluster";
-import { until } from "../emulator/wait";
-import { describeEtcdctl } from "./etcdctl";
-import { Running } from "./running";
-import { WatchClient } from "./watch-client";
+import { Gateway } from "../../../host/gateway/gateway.ts";
+import { type BalsaClient, withPrefix } from "../../../platform/node/client/client.ts";
+import { HostCluster } from "../cli/host-cluster.ts";
+import { until } from "../emulator/wait.ts";
+import { describeEtcdctl } from "./etcdctl.ts";
+import { Running } from "./running.ts";
+import { WatchClient } from "./watch-client.ts";
 
 describeEtcdctl("a watch from before the history", () => {
 	let cluster: HostCluster;

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { EtcdProgram } from "../../../scripts/harness/etcd-program";
-import { compareGateway } from "../../../scripts/verify/oracle/gateway/compare";
-import { describeEtcdctl, ETCD } from "./etcdctl";
+import { EtcdProgram } from "../../../scripts/harness/etcd-program.ts";
+import { compareGateway } from "../../../scripts/verify/oracle/gateway/compare.ts";
+import { describeEtcdctl, ETCD } from "./etcdctl.ts";
 
 const CALLS = 600;
 

@@ -5,13 +5,13 @@ import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { gzipSync } from "node:zlib";
 import { type ServerDuplexStream, status } from "@grpc/grpc-js";
-import { unary } from "../../../host/gateway/calls";
-import { describedIn } from "../../../host/gateway/interface";
-import { Listener } from "../../../host/gateway/port/listener";
-import { Router } from "../../../host/gateway/port/router";
-import { ROOT } from "../../../host/paths";
-import { call, frameOf, streamOf } from "../../../scripts/measure/gateway/caller";
-import { ask } from "./http";
+import { unary } from "../../../host/gateway/calls.ts";
+import { describedIn } from "../../../host/gateway/interface.ts";
+import { Listener } from "../../../host/gateway/port/listener.ts";
+import { Router } from "../../../host/gateway/port/router.ts";
+import { ROOT } from "../../../host/paths.ts";
+import { call, frameOf, streamOf } from "../../../scripts/measure/gateway/caller.ts";
+import { ask } from "./http.ts";
 
 /** The handlers stand in for a cluster that answers only when the test wants it. */
 describe("the gateway's client port", () => {

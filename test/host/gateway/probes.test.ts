@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
-import { Configuration } from "../../../core/configuration";
-import { ServedCluster } from "./served-cluster";
+import { Configuration } from "../../../core/configuration.ts";
+import { ServedCluster } from "./served-cluster.ts";
 
 const ELECTION_MS_MAX = new Configuration(1).electionMsMax;
 /** The page's own time. */

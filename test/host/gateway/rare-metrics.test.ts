@@ -2,13 +2,13 @@
 import assert from "node:assert/strict";
 import { createSocket } from "node:dgram";
 import { mock } from "node:test";
-import { DATAGRAM_BYTES } from "../../../core/limits";
-import { COLUMNS_MAX, VOTE_RESPONSE } from "../../../core/raft/data/messages";
-import { encodeReport } from "../../../core/text/problem-report";
-import { Codec } from "../../../core/wire/codec";
-import { pause, waitFor } from "../../../host/emulator/expect";
-import { NodeClock } from "../../../platform/node/drivers/clock";
-import { ServedCluster } from "./served-cluster";
+import { DATAGRAM_BYTES } from "../../../core/limits.ts";
+import { COLUMNS_MAX, VOTE_RESPONSE } from "../../../core/raft/data/messages.ts";
+import { encodeReport } from "../../../core/text/problem-report.ts";
+import { Codec } from "../../../core/wire/codec.ts";
+import { pause, waitFor } from "../../../host/emulator/expect.ts";
+import { NodeClock } from "../../../platform/node/drivers/clock.ts";
+import { ServedCluster } from "./served-cluster.ts";
 
 const LIMIT_MS = 60_000;
 const HOUR_MS = 3_600_000;

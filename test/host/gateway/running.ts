@@ -2,7 +2,7 @@
 import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
-import { spawnEtcdctl } from "./etcdctl";
+import { spawnEtcdctl } from "./etcdctl.ts";
 
 const LOOK_MS = 20;
 

@@ -1,8 +1,8 @@
 /** Three members in this process, and a gateway in front of them. */
 
-import { Gateway, type GatewayOptions } from "../../../host/gateway/gateway";
-import { BalsaClient, type ClientOptions } from "../../../platform/node/client/client";
-import { HostCluster } from "../cli/host-cluster";
+import { Gateway, type GatewayOptions } from "../../../host/gateway/gateway.ts";
+import { BalsaClient, type ClientOptions } from "../../../platform/node/client/client.ts";
+import { HostCluster } from "../cli/host-cluster.ts";
 
 export class ServedCluster {
 	readonly cluster: HostCluster;

@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { EventEmitter } from "node:events";
 import type { Socket } from "node:net";
 import { setImmediate } from "node:timers/promises";
-import { COSTS, type Connection, Connections } from "../../../host/gateway/port/connections";
-import { Turns } from "../../../host/gateway/port/turns";
+import { COSTS, type Connection, Connections } from "../../../host/gateway/port/connections.ts";
+import { Turns } from "../../../host/gateway/port/turns.ts";
 
 /** Requests of named connections, which end when the test says so. */
 class Queue {

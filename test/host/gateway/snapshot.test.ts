@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
-import { HostCluster } from "../cli/host-cluster";
-import { describeEtcdctl, etcdctl } from "./etcdctl";
-import { ServedCluster } from "./served-cluster";
+import { HostCluster } from "../cli/host-cluster.ts";
+import { describeEtcdctl, etcdctl } from "./etcdctl.ts";
+import { ServedCluster } from "./served-cluster.ts";
 
 describeEtcdctl("etcdctl snapshot save", () => {
 	it("saves a backup of which `balsa restore` makes a new cluster", async () => {

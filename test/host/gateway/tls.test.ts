@@ -3,9 +3,9 @@ import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { describeEtcdctl, etcdctl } from "./etcdctl";
-import { curl } from "./http";
-import { ServedCluster } from "./served-cluster";
+import { describeEtcdctl, etcdctl } from "./etcdctl.ts";
+import { curl } from "./http.ts";
+import { ServedCluster } from "./served-cluster.ts";
 
 describeEtcdctl("etcdctl and curl over TLS", () => {
 	let served: ServedCluster;

@@ -2,13 +2,13 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { Health } from "../../../host/entities/health";
-import { Gateway } from "../../../host/gateway/gateway";
-import { BalsaClient, type ClientOptions } from "../../../platform/node/client/client";
-import { parseClusterId } from "../../../platform/node/drivers/cluster-id";
-import { readClientFile } from "../../../platform/node/files/secret-file";
-import { CLUSTER_ID, HostCluster } from "../cli/host-cluster";
-import { until } from "../emulator/wait";
+import { Health } from "../../../host/entities/health.ts";
+import { Gateway } from "../../../host/gateway/gateway.ts";
+import { BalsaClient, type ClientOptions } from "../../../platform/node/client/client.ts";
+import { parseClusterId } from "../../../platform/node/drivers/cluster-id.ts";
+import { readClientFile } from "../../../platform/node/files/secret-file.ts";
+import { CLUSTER_ID, HostCluster } from "../cli/host-cluster.ts";
+import { until } from "../emulator/wait.ts";
 
 describe("the monitoring of", () => {
 	let cluster: HostCluster;

@@ -1,7 +1,7 @@
 /** A stream of watches as a client sees it. */
 import { once } from "node:events";
 import { Client, type ClientDuplexStream, credentials, Metadata, type ServiceError } from "@grpc/grpc-js";
-import { describedIn } from "../../../host/gateway/interface";
+import { describedIn } from "../../../host/gateway/interface.ts";
 
 interface KeyValue {
 	readonly key: Buffer;

@@ -4,14 +4,14 @@ import { Duplex } from "node:stream";
 import { mock } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Metadata, status } from "@grpc/grpc-js";
-import { Backend } from "../../../host/gateway/backend";
-import type { Gateway } from "../../../host/gateway/gateway";
-import { watchService } from "../../../host/gateway/watch/watches";
-import { type BalsaClient, withPrefix } from "../../../platform/node/client/client";
-import { EtcdClient } from "../../../scripts/harness/etcd-client";
-import { followThroughFailures, placesAt } from "./many-watches";
-import { ServedCluster } from "./served-cluster";
-import { keysNamed, type Response, WatchClient } from "./watch-client";
+import { Backend } from "../../../host/gateway/backend.ts";
+import type { Gateway } from "../../../host/gateway/gateway.ts";
+import { watchService } from "../../../host/gateway/watch/watches.ts";
+import { type BalsaClient, withPrefix } from "../../../platform/node/client/client.ts";
+import { EtcdClient } from "../../../scripts/harness/etcd-client.ts";
+import { followThroughFailures, placesAt } from "./many-watches.ts";
+import { ServedCluster } from "./served-cluster.ts";
+import { keysNamed, type Response, WatchClient } from "./watch-client.ts";
 
 const LARGE = Buffer.alloc(512, 1);
 

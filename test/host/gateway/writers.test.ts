@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
-import { Writers } from "../../../host/gateway/writers";
-import { EtcdClient } from "../../../scripts/harness/etcd-client";
-import { ServedCluster } from "./served-cluster";
+import { Writers } from "../../../host/gateway/writers.ts";
+import { EtcdClient } from "../../../scripts/harness/etcd-client.ts";
+import { ServedCluster } from "./served-cluster.ts";
 
 const CLIENTS = 50;
 

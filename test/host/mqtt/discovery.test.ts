@@ -3,12 +3,12 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { entityOf } from "../../../host/entities/entities";
-import { Discovery } from "../../../host/mqtt/discovery";
-import { Publisher } from "../../../host/mqtt/publisher";
-import { Retained } from "../../../host/mqtt/retained";
-import { Topics } from "../../../host/mqtt/topics";
-import { BUILD } from "../../../host/paths";
+import { entityOf } from "../../../host/entities/entities.ts";
+import { Discovery } from "../../../host/mqtt/discovery.ts";
+import { Publisher } from "../../../host/mqtt/publisher.ts";
+import { Retained } from "../../../host/mqtt/retained.ts";
+import { Topics } from "../../../host/mqtt/topics.ts";
+import { BUILD } from "../../../host/paths.ts";
 
 const MODULES = join(BUILD, "jinja/usr/lib/python3/dist-packages");
 const RENDER = `import jinja2, json, sys

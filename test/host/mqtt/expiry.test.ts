@@ -3,12 +3,12 @@ import assert from "node:assert/strict";
 import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { waitFor } from "../../../host/emulator/expect";
-import { Broker } from "../../../host/mqtt/broker";
-import { Retained } from "../../../host/mqtt/retained";
-import { Topics } from "../../../host/mqtt/topics";
-import { CLUSTER_ID } from "../cli/host-cluster";
-import { HAS_MOSQUITTO, Mosquitto } from "./mosquitto";
+import { waitFor } from "../../../host/emulator/expect.ts";
+import { Broker } from "../../../host/mqtt/broker.ts";
+import { Retained } from "../../../host/mqtt/retained.ts";
+import { Topics } from "../../../host/mqtt/topics.ts";
+import { CLUSTER_ID } from "../cli/host-cluster.ts";
+import { HAS_MOSQUITTO, Mosquitto } from "./mosquitto.ts";
 
 const WAIT_MS = 60_000;
 const EXPIRY_SECONDS = 2;

@@ -5,8 +5,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { rootCertificates } from "node:tls";
 import * as fc from "fast-check";
-import { idOf, keyAt, levelsOf } from "../../../host/mqtt/topics";
-import { runCommand } from "../cli/in-process";
+import { idOf, keyAt, levelsOf } from "../../../host/mqtt/topics.ts";
+import { runCommand } from "../cli/in-process.ts";
 
 const BROKER = "mqtt://127.0.0.1:1";
 

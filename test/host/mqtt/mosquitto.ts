@@ -5,9 +5,9 @@ import { existsSync, readdirSync, writeFileSync } from "node:fs";
 import { userInfo } from "node:os";
 import { delimiter, join } from "node:path";
 import { connectAsync, type IClientOptions, type MqttClient } from "mqtt";
-import { BUILD } from "../../../host/paths";
-import { freePort } from "../../../scripts/harness/ports";
-import { Program } from "../../boards/program";
+import { BUILD } from "../../../host/paths.ts";
+import { freePort } from "../../../scripts/harness/ports.ts";
+import { Program } from "../../boards/program.ts";
 
 const FOLDER = join(BUILD, "mosquitto");
 const PROGRAM = join(FOLDER, "usr/sbin/mosquitto");

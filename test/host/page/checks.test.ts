@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { FOLLOWER, LEADER } from "../../../core/raft/data/role";
-import { Checks } from "../../../host/page/server/checks";
-import type { Status } from "../../../platform/node/client/client";
+import { FOLLOWER, LEADER } from "../../../core/raft/data/role.ts";
+import { Checks } from "../../../host/page/server/checks.ts";
+import type { Status } from "../../../platform/node/client/client.ts";
 
 const FIRST = {
 	id: 1,

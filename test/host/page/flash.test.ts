@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { pathToFileURL } from "node:url";
 import type { Browser, Page } from "playwright-core";
-import { version } from "../../../package.json";
-import { buildFlashPage } from "../../../scripts/build/flash-page";
-import { launch, newPage } from "../../../scripts/harness/browser";
-import { Bench } from "../../firmware/board/bench";
-import { describeInBrowser } from "./panes";
+import { VERSION as version } from "../../../host/paths.ts";
+import { buildFlashPage } from "../../../scripts/build/flash-page.ts";
+import { launch, newPage } from "../../../scripts/harness/browser.ts";
+import { Bench } from "../../firmware/board/bench.ts";
+import { describeInBrowser } from "./panes.ts";
 
 /** ESP Web Tools gives a board little more than a second, and a busy machine may need more. So its long timers are longer. */
 const SERIAL_PORT = `{

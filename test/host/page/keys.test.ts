@@ -1,16 +1,16 @@
 /** What the page's server reads and writes in a real store. */
 import assert from "node:assert/strict";
 import * as fc from "fast-check";
-import { recordText } from "../../../application/record/value";
-import { DONE } from "../../../core/reasons";
-import { entityOf } from "../../../host/entities/entities";
-import { Overview } from "../../../host/page/server/overview";
-import { type Range, scan } from "../../../host/page/server/scan";
-import type { BalsaClient, Pair } from "../../../platform/node/client/client";
-import { parseClusterId } from "../../../platform/node/drivers/cluster-id";
-import { profileNamed } from "../../../platform/node/member/profile";
-import { CLUSTER_ID, HostCluster } from "../cli/host-cluster";
-import { putWaiter } from "../entities/waiter";
+import { recordText } from "../../../application/record/value.ts";
+import { DONE } from "../../../core/reasons.ts";
+import { entityOf } from "../../../host/entities/entities.ts";
+import { Overview } from "../../../host/page/server/overview.ts";
+import { type Range, scan } from "../../../host/page/server/scan.ts";
+import type { BalsaClient, Pair } from "../../../platform/node/client/client.ts";
+import { parseClusterId } from "../../../platform/node/drivers/cluster-id.ts";
+import { profileNamed } from "../../../platform/node/member/profile.ts";
+import { CLUSTER_ID, HostCluster } from "../cli/host-cluster.ts";
+import { putWaiter } from "../entities/waiter.ts";
 
 const WAIT_MS = 60_000;
 

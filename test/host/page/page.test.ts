@@ -2,16 +2,16 @@
 import assert from "node:assert/strict";
 import axe from "axe-core";
 import type { Browser, Locator, Page } from "playwright-core";
-import { compressedBytes, pageFiles } from "../../../host/page/server/files";
-import { ViewServer } from "../../../host/page/server/server";
-import { drawn, launch, newPage, visit } from "../../../scripts/harness/browser";
-import { sameTrace, shownHash } from "../../../scripts/start/same-trace";
-import { PALETTE } from "../../../sim/options/palette";
-import { linkText, PLAYGROUND } from "../../../sim/stream/link";
-import type { Story } from "../../../sim/stream/titles";
-import { Program } from "../../boards/program";
-import { recorded } from "../../sim/recorded";
-import { button, describeInBrowser, see, seeAllPanes } from "./panes";
+import { compressedBytes, pageFiles } from "../../../host/page/server/files.ts";
+import { ViewServer } from "../../../host/page/server/server.ts";
+import { drawn, launch, newPage, visit } from "../../../scripts/harness/browser.ts";
+import { sameTrace, shownHash } from "../../../scripts/start/same-trace.ts";
+import { PALETTE } from "../../../sim/options/palette.ts";
+import { linkText, PLAYGROUND } from "../../../sim/stream/link.ts";
+import type { Story } from "../../../sim/stream/titles.ts";
+import { Program } from "../../boards/program.ts";
+import { recorded } from "../../sim/recorded.ts";
+import { button, describeInBrowser, see, seeAllPanes } from "./panes.ts";
 
 const CALM = linkText({
 	source: { ...PLAYGROUND, overrides: { ...PLAYGROUND.overrides, durationMs: 12_000 } },
@@ -235,11 +235,9 @@ describeInBrowser("the page", () => {
 	});
 
 	it("is served by npm run sim -- --open", async () => {
-		const program = new Program(
-			process.execPath,
-			["--import", "tsx", "scripts/verify/sim.ts", "--seed", "4", "--open"],
-			{ BROWSER: "true" },
-		);
+		const program = new Program(process.execPath, ["scripts/verify/sim.ts", "--seed", "4", "--open"], {
+			BROWSER: "true",
+		});
 		try {
 			await program.until(/Ctrl-C/);
 			await visit(page, `${/http\S+/.exec(program.output)}`);

@@ -1,6 +1,6 @@
 /** What the tests of the page share. */
 import type { Locator, Page } from "playwright-core";
-import { CHROMIUM } from "../../../scripts/harness/browser";
+import { CHROMIUM } from "../../../scripts/harness/browser.ts";
 
 /** `npm test -- --all` installs Chromium, and allows no skipped test. */
 export const describeInBrowser = CHROMIUM === undefined ? describe.skip : describe;

@@ -10,12 +10,12 @@ import { join } from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
 import type { Browser, BrowserContextOptions, Page } from "playwright-core";
 import { PNG } from "pngjs";
-import { ViewServer } from "../../../host/page/server/server";
-import { ROOT } from "../../../host/paths";
-import { launch, newPage, visit } from "../../../scripts/harness/browser";
-import { record } from "../../../sim/stories/record";
-import type { StreamEvent } from "../../../sim/stream/stream";
-import { describeInBrowser, see } from "./panes";
+import { ViewServer } from "../../../host/page/server/server.ts";
+import { ROOT } from "../../../host/paths.ts";
+import { launch, newPage, visit } from "../../../scripts/harness/browser.ts";
+import { record } from "../../../sim/stories/record.ts";
+import type { StreamEvent } from "../../../sim/stream/stream.ts";
+import { describeInBrowser, see } from "./panes.ts";
 
 const FOLDER = join(import.meta.dirname, "screenshots");
 const STREAM = join(FOLDER, "stream.json.gz");

@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import { nameAt } from "../../../host/page/server/board-links";
-import { ViewServer } from "../../../host/page/server/server";
-import type { StreamEvent } from "../../../sim/stream/stream";
+import { nameAt } from "../../../host/page/server/board-links.ts";
+import { ViewServer } from "../../../host/page/server/server.ts";
+import type { StreamEvent } from "../../../sim/stream/stream.ts";
 
 describe("the server of the page", () => {
 	it("does not let a flood of events push the feed out of a late viewer's stream", async () => {

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { type NetworkInterfaceInfo, tmpdir } from "node:os";
 import { join } from "node:path";
-import { reachable, tokensIn } from "../../../host/page/server/share";
+import { reachable, tokensIn } from "../../../host/page/server/share.ts";
 
 describe("a link that lasts", () => {
 	it("has the address of the real network, not that of a container or of an unplugged cable", () => {

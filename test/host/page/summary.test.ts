@@ -1,18 +1,18 @@
 /** The words of the overview, without a browser. */
 import assert from "node:assert/strict";
-import type { State } from "../../../application/page/protocol";
-import { recordText, type StoredState } from "../../../application/record/value";
-import { type Finding, PROBLEM_CODES, type Problem } from "../../../core/wire/problems";
-import { workProblems } from "../../../host/admin/work-problems";
-import { BINARY_CLASSES } from "../../../host/entities/device-classes";
-import { entityOf } from "../../../host/entities/entities";
-import { listOf } from "../../../host/entities/health";
-import { type EntityRow, type KeysReply, visible } from "../../../host/entities/model";
-import { loneSite } from "../../../host/page/browser/overview/lone";
-import { readingOf } from "../../../host/page/browser/overview/readings";
-import { holderName, type Site, siteOf } from "../../../host/page/browser/overview/site";
-import { boardsOf, keysOf, problemOf } from "../../../host/page/browser/overview/state";
-import { stateOf, summaryOf } from "../../../host/page/browser/overview/summary";
+import type { State } from "../../../application/page/protocol.ts";
+import { recordText, type StoredState } from "../../../application/record/value.ts";
+import { type Finding, PROBLEM_CODES, type Problem } from "../../../core/wire/problems.ts";
+import { workProblems } from "../../../host/admin/work-problems.ts";
+import { BINARY_CLASSES } from "../../../host/entities/device-classes.ts";
+import { entityOf } from "../../../host/entities/entities.ts";
+import { listOf } from "../../../host/entities/health.ts";
+import { type EntityRow, type KeysReply, visible } from "../../../host/entities/model.ts";
+import { loneSite } from "../../../host/page/browser/overview/lone.ts";
+import { readingOf } from "../../../host/page/browser/overview/readings.ts";
+import { holderName, type Site, siteOf } from "../../../host/page/browser/overview/site.ts";
+import { boardsOf, keysOf, problemOf } from "../../../host/page/browser/overview/state.ts";
+import { stateOf, summaryOf } from "../../../host/page/browser/overview/summary.ts";
 
 const IDS = [1, 2, 3];
 

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Socket } from "node:net";
-import { NO_CONNECTION, NO_STATUS, NO_TLS } from "../../../application/alerts/post";
-import { post } from "../../../host/system/post";
+import { NO_CONNECTION, NO_STATUS, NO_TLS } from "../../../application/alerts/post.ts";
+import { post } from "../../../host/system/post.ts";
 
 function endless(head: string, piece: string) {
 	return (socket: Socket) => {

@@ -1,6 +1,6 @@
 /** A door that has chattered, and then stays open or shut. */
 import assert from "node:assert/strict";
-import { MINUTE_MS, start } from "./alert-site";
+import { MINUTE_MS, start } from "./alert-site.ts";
 
 /** The freezer's door opens 22 times, beside two doors that never stop. */
 async function chatter(ofSite: boolean, openMs: number, shutMs: number, count = 1) {

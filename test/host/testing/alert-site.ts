@@ -1,13 +1,13 @@
 /** Simulated boards that post their problems, and the server that gets the posts. */
-import { NO_STATUS, type Post } from "../../../application/alerts/post";
-import { SENDERS } from "../../../application/alerts/records";
-import type { State } from "../../../application/page/protocol";
-import type { AlertOptions, sendAlerts } from "../../../host/exports/alerts";
-import type { servePage } from "../../../host/exports/page";
-import type { Board } from "../../../host/testing/board";
-import type { BoardsOptions } from "../../../host/testing/boards";
-import { askPage, tokensFor } from "../../../host/testing/page";
-import { type Kit, ProblemSite } from "./problem-site";
+import { NO_STATUS, type Post } from "../../../application/alerts/post.ts";
+import { SENDERS } from "../../../application/alerts/records.ts";
+import type { State } from "../../../application/page/protocol.ts";
+import type { AlertOptions, sendAlerts } from "../../../host/exports/alerts.ts";
+import type { servePage } from "../../../host/exports/page.ts";
+import type { Board } from "../../../host/testing/board.ts";
+import type { BoardsOptions } from "../../../host/testing/boards.ts";
+import { askPage, tokensFor } from "../../../host/testing/page.ts";
+import { type Kit, ProblemSite } from "./problem-site.ts";
 
 export const MINUTE_MS = 60_000;
 

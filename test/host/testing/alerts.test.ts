@@ -1,14 +1,14 @@
 /** `sendAlerts` on simulated boards. BALSA_ALERT_SEEDS=100 gives the test with random faults more seeds. */
 import assert from "node:assert/strict";
-import { NO_STATUS } from "../../../application/alerts/post";
-import { POSTED, SENDERS, sealUrl, TRIAL, URLS } from "../../../application/alerts/records";
-import { clusterKeysOf } from "../../../application/member/roster";
-import type { sendAlerts } from "../../../host/exports/alerts";
-import type { Board } from "../../../host/testing/board";
-import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
-import { Random } from "../../../sim/random";
-import { MINUTE_MS, start } from "./alert-site";
-import type { Kit } from "./problem-site";
+import { NO_STATUS } from "../../../application/alerts/post.ts";
+import { POSTED, SENDERS, sealUrl, TRIAL, URLS } from "../../../application/alerts/records.ts";
+import { clusterKeysOf } from "../../../application/member/roster.ts";
+import type { sendAlerts } from "../../../host/exports/alerts.ts";
+import type { Board } from "../../../host/testing/board.ts";
+import { NODE_CIPHER } from "../../../platform/node/drivers/cipher.ts";
+import { Random } from "../../../sim/random.ts";
+import { MINUTE_MS, start } from "./alert-site.ts";
+import type { Kit } from "./problem-site.ts";
 
 const SEEDS = Number(process.env["BALSA_ALERT_SEEDS"] ?? 3);
 const FIRST_SEED = Number(process.env["BALSA_SEED"] ?? 1);

@@ -1,11 +1,11 @@
 /** The job keeps running, and the healthy boards keep writing, while other boards are sick but not dead. */
 import assert from "node:assert/strict";
-import type { Cluster } from "../../../application/cluster";
-import type { Queue } from "../../../application/recipes/all";
-import type { Board } from "../../../host/testing/board";
-import { Boards, type BoardsOptions } from "../../../host/testing/boards";
-import { libraryOf } from "../../../host/testing/library";
-import { raftLeaderOf } from "../../site/faults";
+import type { Cluster } from "../../../application/cluster.ts";
+import type { Queue } from "../../../application/recipes/all.ts";
+import type { Board } from "../../../host/testing/board.ts";
+import { Boards, type BoardsOptions } from "../../../host/testing/boards.ts";
+import { libraryOf } from "../../../host/testing/library.ts";
+import { raftLeaderOf } from "../../site/faults.ts";
 
 const PIN = 4;
 const MINUTE = 60_000;

@@ -1,13 +1,13 @@
 /** `balsa/testing`, and with it the module "balsa" of an ESP32. */
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { PROFILE_M } from "../../../core/limits";
-import { checkedLine } from "../../../firmware/board/serial/checked-line";
-import { Boards, RuleBroken, tryFaults } from "../../../host/exports/testing";
-import { startFirmware } from "../../../host/testing/esp32/firmware";
-import { optionsOf } from "../../../scripts/verify/bugs/table";
-import { SIMULATED_BOARDS } from "../../../scripts/verify/source-hash";
-import { cases, firstSeed, IS_QUICK } from "../../cases";
+import { PROFILE_M } from "../../../core/limits.ts";
+import { checkedLine } from "../../../firmware/board/serial/checked-line.ts";
+import { Boards, RuleBroken, tryFaults } from "../../../host/exports/testing.ts";
+import { startFirmware } from "../../../host/testing/esp32/firmware.ts";
+import { optionsOf } from "../../../scripts/verify/bugs/table.ts";
+import { SIMULATED_BOARDS } from "../../../scripts/verify/source-hash.ts";
+import { cases, firstSeed, IS_QUICK } from "../../cases.ts";
 
 const PUMP = new URL("../../../examples/pump/main.js", import.meta.url);
 const PIN = 4;

@@ -1,8 +1,8 @@
 /** The habits of a chip's 1-Wire bus and serial port. */
 import assert from "node:assert/strict";
-import type { Board } from "../../../host/exports/testing";
-import { SAY, startOne } from "./one-board";
-import { projects } from "./project";
+import type { Board } from "../../../host/exports/testing.ts";
+import { SAY, startOne } from "./one-board.ts";
+import { projects } from "./project.ts";
 
 describe("the buses of a simulated board", () => {
 	const project = projects();

@@ -1,7 +1,7 @@
 /** The notes about calls that work on a good day, and may do harm in an outage. */
 import assert from "node:assert/strict";
-import { Boards } from "../../../host/exports/testing";
-import { projects } from "./project";
+import { Boards } from "../../../host/exports/testing.ts";
+import { projects } from "./project.ts";
 
 const START = `import { pulseCounter, Queue, timeOfDay } from "balsa/recipes";
 	const cluster = new Cluster(); const queue = new Queue(cluster, "q");`;

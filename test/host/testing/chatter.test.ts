@@ -3,7 +3,7 @@
  * BALSA_CHATTER_HOURS=24 spreads them over a whole day, and prints its posts.
  */
 import assert from "node:assert/strict";
-import { MINUTE_MS, start } from "./alert-site";
+import { MINUTE_MS, start } from "./alert-site.ts";
 
 const HOURS = process.env["BALSA_CHATTER_HOURS"];
 const MINUTES = 60 * Number(HOURS ?? 0.75);

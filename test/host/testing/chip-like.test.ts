@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { Boards, type BoardsOptions } from "../../../host/exports/testing";
+import { Boards, type BoardsOptions } from "../../../host/exports/testing.ts";
 
 const IMPORTS = `import Cluster from "balsa"; import Digital from "pins/digital"; import Timer from "timer"; import Time from "time";`;
 const IDLE = `${IMPORTS} new Cluster();`;

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { QUICK_CIPHER } from "../../../host/testing/cipher";
-import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
-import { Random } from "../../../sim/random";
+import { QUICK_CIPHER } from "../../../host/testing/cipher.ts";
+import { NODE_CIPHER } from "../../../platform/node/drivers/cipher.ts";
+import { Random } from "../../../sim/random.ts";
 
 describe("the cipher of simulated boards", () => {
 	it("seals as OpenSSL does, opens that, and refuses a changed bit", () => {

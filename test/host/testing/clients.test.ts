@@ -1,9 +1,9 @@
 /** Boards that are only clients, with their real firmware. `npm run check -- sensors` runs the first test for a whole day. */
 import assert from "node:assert/strict";
-import { LEADER } from "../../../core/raft/data/role";
-import { CONTACTS } from "../../../firmware/application/client/enrolment";
-import { Boards } from "../../../host/testing/boards";
-import { runSensors } from "../../../scripts/measure/sleeping-sensors";
+import { LEADER } from "../../../core/raft/data/role.ts";
+import { CONTACTS } from "../../../firmware/application/client/enrolment.ts";
+import { Boards } from "../../../host/testing/boards.ts";
+import { runSensors } from "../../../scripts/measure/sleeping-sensors.ts";
 
 const program = new URL("../../../examples/pump/main.js", import.meta.url);
 const SENSOR = new URL("../../../examples/sensor/main.js", import.meta.url);

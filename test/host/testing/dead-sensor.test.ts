@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { Boards } from "../../../host/testing/boards";
+import { Boards } from "../../../host/testing/boards.ts";
 
 describe("the example of a sensor", () => {
 	it("has a reading that outlasts four missed wakings, and disappears when the sensor is dead", async () => {

@@ -1,8 +1,8 @@
 /** Outputs whose writes stop: after an uncaught error of an outage or a full store, or with the job. */
 import assert from "node:assert/strict";
-import type { Output } from "../../../application/job/output";
-import type { Boards } from "../../../host/testing/boards";
-import { ALONE, type Main, PIN, startSite } from "./output-site";
+import type { Output } from "../../../application/job/output.ts";
+import type { Boards } from "../../../host/testing/boards.ts";
+import { ALONE, type Main, PIN, startSite } from "./output-site.ts";
 
 type Writer = (kit: Parameters<Main>[0], output: Output) => unknown;
 

@@ -1,6 +1,6 @@
 /** Values with a time to live, from client boards with their real firmware and the rights of a prefix. */
 import assert from "node:assert/strict";
-import { Boards } from "../../../host/testing/boards";
+import { Boards } from "../../../host/testing/boards.ts";
 
 describe("a sensor with too little time for its put", () => {
 	for (const [limit, timeoutMs] of [

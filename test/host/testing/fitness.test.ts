@@ -1,10 +1,10 @@
 /** Boards that are alive, but cannot do their job. */
 import assert from "node:assert/strict";
-import type { Job } from "../../../application/job/campaign";
-import type { Output } from "../../../application/job/output";
-import type { Board } from "../../../host/testing/board";
-import type { BoardsOptions } from "../../../host/testing/boards";
-import { CONTACT, type Kit, ProblemSite } from "./problem-site";
+import type { Job } from "../../../application/job/campaign.ts";
+import type { Output } from "../../../application/job/output.ts";
+import type { Board } from "../../../host/testing/board.ts";
+import type { BoardsOptions } from "../../../host/testing/boards.ts";
+import { CONTACT, type Kit, ProblemSite } from "./problem-site.ts";
 
 const PIN = 4;
 

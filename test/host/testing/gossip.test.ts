@@ -1,7 +1,7 @@
 /** Boards whose store is full tell each other what they have posted. */
 import assert from "node:assert/strict";
-import { NO_CONNECTION } from "../../../application/alerts/post";
-import { MINUTE_MS, start } from "./alert-site";
+import { NO_CONNECTION } from "../../../application/alerts/post.ts";
+import { MINUTE_MS, start } from "./alert-site.ts";
 
 async function startFull(boards = 3, remindMinutes = 2) {
 	const site = await start({ boards }, { alerts: { remindMinutes }, entities: {}, ofSite: true });

@@ -1,7 +1,7 @@
 /** What `lastKnown` has after a power cut, and what it costs the flash. */
 import assert from "node:assert/strict";
-import type { Board } from "../../../host/testing/board";
-import { Boards } from "../../../host/testing/boards";
+import type { Board } from "../../../host/testing/board.ts";
+import { Boards } from "../../../host/testing/boards.ts";
 
 const program = new URL("./door.program.js", import.meta.url);
 const [BADGE, VISITOR] = [4, 5];

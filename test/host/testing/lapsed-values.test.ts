@@ -1,8 +1,8 @@
 /** Keys with a lease on a board for which no leader vouches. */
 import assert from "node:assert/strict";
-import { Configuration, ROLE_VOTER } from "../../../core/configuration";
-import type { Board } from "../../../host/testing/board";
-import { Boards } from "../../../host/testing/boards";
+import { Configuration, ROLE_VOTER } from "../../../core/configuration.ts";
+import type { Board } from "../../../host/testing/board.ts";
+import { Boards } from "../../../host/testing/boards.ts";
 
 const program = new URL("./idle.program.js", import.meta.url);
 /** The lease of a value with `ttlSeconds: 30`. */

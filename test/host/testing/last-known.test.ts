@@ -1,6 +1,6 @@
 /** `lastKnown` with the firmware of an ESP32. */
 import assert from "node:assert/strict";
-import { Boards } from "../../../host/testing/boards";
+import { Boards } from "../../../host/testing/boards.ts";
 
 const program = new URL("./setting.program.js", import.meta.url);
 const [HEATER, LAMP] = [4, 5];

@@ -1,8 +1,8 @@
 /** An alarm stands until the program has judged its cause again, whatever happens to the board that has raised it. */
 import assert from "node:assert/strict";
-import type { Board } from "../../../host/testing/board";
-import { MINUTE_MS, start } from "./alert-site";
-import { CONTACT, type Kit, ProblemSite } from "./problem-site";
+import type { Board } from "../../../host/testing/board.ts";
+import { MINUTE_MS, start } from "./alert-site.ts";
+import { CONTACT, type Kit, ProblemSite } from "./problem-site.ts";
 
 const WARM = "too warm";
 type Reading = (isWarm: boolean) => unknown;

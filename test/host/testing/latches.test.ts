@@ -1,8 +1,8 @@
 /** Latched faults beside other causes, other loads and full settings. */
 import assert from "node:assert/strict";
-import type { Job } from "../../../application/job/campaign";
-import type { Board } from "../../../host/testing/board";
-import { type Kit, ProblemSite } from "./problem-site";
+import type { Job } from "../../../application/job/campaign.ts";
+import type { Board } from "../../../host/testing/board.ts";
+import { type Kit, ProblemSite } from "./problem-site.ts";
 
 type Load = Pick<Job, "output" | "fault" | "faultOf" | "setFault" | "close">;
 

@@ -1,10 +1,10 @@
 /** A limit holds without an option: the total of a fair share, and the tries of a worker. */
 import assert from "node:assert/strict";
-import { leaveCluster, RECOVERY_STEP, readSurvivor, type Survivor } from "../../../core/replica/recover";
-import { ImageFlash } from "../../../platform/node/member/image";
-import { profileOf } from "../../../platform/node/member/profile";
-import { imageWith } from "../../../platform/node/member/restored-image";
-import { type Kit, Site } from "../../release/site";
+import { leaveCluster, RECOVERY_STEP, readSurvivor, type Survivor } from "../../../core/replica/recover.ts";
+import { ImageFlash } from "../../../platform/node/member/image.ts";
+import { profileOf } from "../../../platform/node/member/profile.ts";
+import { imageWith } from "../../../platform/node/member/restored-image.ts";
+import { type Kit, Site } from "../../release/site.ts";
 
 const MINUTE_MS = 60_000;
 

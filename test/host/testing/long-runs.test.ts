@@ -1,12 +1,12 @@
 /** `tryFaults` finds the mistakes that need time or resources, and does not fail a correct test for running longer. */
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import type { Boards, FaultOptions } from "../../../host/exports/testing";
-import { reportText } from "../../../host/testing/faults/report";
-import { tryQuietly } from "../../../host/testing/faults/try-faults";
-import { freeBytesOf } from "../../../host/testing/usage/memory";
-import { optionsOf } from "../../../scripts/verify/bugs/table";
-import { projects } from "./project";
+import type { Boards, FaultOptions } from "../../../host/exports/testing.ts";
+import { reportText } from "../../../host/testing/faults/report.ts";
+import { tryQuietly } from "../../../host/testing/faults/try-faults.ts";
+import { freeBytesOf } from "../../../host/testing/usage/memory.ts";
+import { optionsOf } from "../../../scripts/verify/bugs/table.ts";
+import { projects } from "./project.ts";
 
 const MINUTE = 60_000;
 const START = "const cluster = new Cluster(), sleep = (ms) => new Promise((done) => Timer.set(done, ms));";

@@ -1,8 +1,8 @@
 /** A job that has only outputs uses most of its lease's margin, and so needs a shorter lease. Nothing else does. */
 import assert from "node:assert/strict";
-import type { Job } from "../../../application/job/campaign";
-import type { Board, Boards } from "../../../host/exports/testing";
-import { type Kit, kitOf, startBoards } from "../../release/site";
+import type { Job } from "../../../application/job/campaign.ts";
+import type { Board, Boards } from "../../../host/exports/testing.ts";
+import { type Kit, kitOf, startBoards } from "../../release/site.ts";
 
 const PIN = 5;
 const STOPPING = { onStart() {}, onStop() {} };

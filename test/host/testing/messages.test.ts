@@ -1,10 +1,10 @@
 /** What the owner is told is true, comes in time, and keeps to its rate. */
 import assert from "node:assert/strict";
-import { NO_CONNECTION, NO_STATUS } from "../../../application/alerts/post";
-import { checkAlertOptions } from "../../../application/alerts/wording";
-import { Configuration, ROLE_VOTER } from "../../../core/configuration";
-import { MINUTE_MS, start } from "./alert-site";
-import { CONTACT } from "./problem-site";
+import { NO_CONNECTION, NO_STATUS } from "../../../application/alerts/post.ts";
+import { checkAlertOptions } from "../../../application/alerts/wording.ts";
+import { Configuration, ROLE_VOTER } from "../../../core/configuration.ts";
+import { MINUTE_MS, start } from "./alert-site.ts";
+import { CONTACT } from "./problem-site.ts";
 
 describe("the messages to the owner", () => {
 	it("say that an alarm still stands when it moves to another board", async () => {

@@ -1,10 +1,10 @@
 /** Client boards with their real firmware, while the router moves the members and filters multicast. */
 import assert from "node:assert/strict";
-import { LEADER } from "../../../core/raft/data/role";
-import { CONTACTS } from "../../../firmware/application/client/enrolment";
-import type { Board } from "../../../host/testing/board";
-import { Boards } from "../../../host/testing/boards";
-import { MDNS_GROUP } from "../../../host/testing/esp32/radio";
+import { LEADER } from "../../../core/raft/data/role.ts";
+import { CONTACTS } from "../../../firmware/application/client/enrolment.ts";
+import type { Board } from "../../../host/testing/board.ts";
+import { Boards } from "../../../host/testing/boards.ts";
+import { MDNS_GROUP } from "../../../host/testing/esp32/radio.ts";
 
 const IDLE = new URL("./idle.program.js", import.meta.url);
 const SENSOR = new URL("../../../examples/sensor/main.js", import.meta.url);

@@ -1,7 +1,7 @@
 /** A simulated board has the pins, units and limits of the chip that its project names. */
 import assert from "node:assert/strict";
-import { Boards, type BoardsOptions } from "../../../host/exports/testing";
-import { projects } from "./project";
+import { Boards, type BoardsOptions } from "../../../host/exports/testing.ts";
+import { projects } from "./project.ts";
 
 const [C3, C6, S3] = ["c3", "c6", "s3"].map((name) => `esp32/esp32${name}`);
 const SERIAL = `let count = 0;

@@ -1,9 +1,9 @@
 /** The owner hears of each occurrence of an alarm, whatever else has been posted or has failed. */
 import assert from "node:assert/strict";
-import { NO_CONNECTION, NO_STATUS } from "../../../application/alerts/post";
-import { POSTED } from "../../../application/alerts/records";
-import { MINUTE_MS, start } from "./alert-site";
-import type { Kit } from "./problem-site";
+import { NO_CONNECTION, NO_STATUS } from "../../../application/alerts/post.ts";
+import { POSTED } from "../../../application/alerts/records.ts";
+import { MINUTE_MS, start } from "./alert-site.ts";
+import type { Kit } from "./problem-site.ts";
 
 type Site = Awaited<ReturnType<typeof start>>;
 

@@ -1,5 +1,5 @@
 /** A strict test with one board, for programs that use simulated hardware and no cluster. */
-import { Boards, type BoardsOptions, programsOf } from "../../../host/testing/boards";
+import { Boards, type BoardsOptions, programsOf } from "../../../host/testing/boards.ts";
 
 /** Gives a program the function `say`. */
 export const SAY = `const say = (...values) => trace("said " + values + "\\n");`;

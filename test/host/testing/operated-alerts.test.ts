@@ -1,17 +1,17 @@
 /** `sendAlerts` while the cluster gets a new key, and after a restore or a recovery. */
 import assert from "node:assert/strict";
-import { NO_URL } from "../../../application/alerts/post";
-import { sealUrl, TRIAL, URLS } from "../../../application/alerts/records";
-import { ROLE_WITNESS } from "../../../core/configuration";
-import type { Secret } from "../../../core/journal/secret";
-import { leaveCluster, RECOVERY_STEP, readSurvivor, type Survivor } from "../../../core/replica/recover";
-import type { Board } from "../../../host/testing/board";
-import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
-import { ImageFlash } from "../../../platform/node/member/image";
-import { profileOf } from "../../../platform/node/member/profile";
-import { imageWith } from "../../../platform/node/member/restored-image";
-import { MINUTE_MS, start } from "./alert-site";
-import { CONTACT } from "./problem-site";
+import { NO_URL } from "../../../application/alerts/post.ts";
+import { sealUrl, TRIAL, URLS } from "../../../application/alerts/records.ts";
+import { ROLE_WITNESS } from "../../../core/configuration.ts";
+import type { Secret } from "../../../core/journal/secret.ts";
+import { leaveCluster, RECOVERY_STEP, readSurvivor, type Survivor } from "../../../core/replica/recover.ts";
+import type { Board } from "../../../host/testing/board.ts";
+import { NODE_CIPHER } from "../../../platform/node/drivers/cipher.ts";
+import { ImageFlash } from "../../../platform/node/member/image.ts";
+import { profileOf } from "../../../platform/node/member/profile.ts";
+import { imageWith } from "../../../platform/node/member/restored-image.ts";
+import { MINUTE_MS, start } from "./alert-site.ts";
+import { CONTACT } from "./problem-site.ts";
 
 const OLD = { id: 1, bytes: new Uint8Array(32).fill(0xab) };
 const NEW = { id: 2, bytes: new Uint8Array(32).fill(5) };

@@ -1,7 +1,7 @@
 /** Simulated boards that run a program which a test gives as a function. */
-import type { Board } from "../../../host/testing/board";
-import { Boards, type BoardsOptions } from "../../../host/testing/boards";
-import type { Kit } from "./problem-site";
+import type { Board } from "../../../host/testing/board.ts";
+import { Boards, type BoardsOptions } from "../../../host/testing/boards.ts";
+import type { Kit } from "./problem-site.ts";
 
 export const PIN = 4;
 export const ALONE = { allowManyHoldersAfterMs: 2000 };

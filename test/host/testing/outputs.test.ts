@@ -1,11 +1,11 @@
 /** The outputs of a job, on simulated boards. */
 import assert from "node:assert/strict";
-import type { Cluster } from "../../../application/cluster";
-import type { Job } from "../../../application/job/campaign";
-import type { Output } from "../../../application/job/output";
-import type { Board } from "../../../host/testing/board";
-import { Boards } from "../../../host/testing/boards";
-import type { Timers } from "../../../platform/simulated/timers";
+import type { Cluster } from "../../../application/cluster.ts";
+import type { Job } from "../../../application/job/campaign.ts";
+import type { Output } from "../../../application/job/output.ts";
+import type { Board } from "../../../host/testing/board.ts";
+import { Boards } from "../../../host/testing/boards.ts";
+import type { Timers } from "../../../platform/simulated/timers.ts";
 
 const PIN = 5;
 

@@ -1,7 +1,7 @@
 /** A job that switches a plain pin, on a board that hangs. */
 import assert from "node:assert/strict";
-import { Boards } from "../../../host/testing/boards";
-import { projects } from "./project";
+import { Boards } from "../../../host/testing/boards.ts";
+import { projects } from "./project.ts";
 
 /** An input at pin 1 makes the program hang for nine seconds, and one at pin 2 closes the job. */
 const programWith = (job: string) => `

@@ -1,12 +1,12 @@
 /** `cluster.output`: a pin of one board, without a job. */
 import assert from "node:assert/strict";
-import type { Cluster } from "../../../application/cluster";
-import type { Output, OutputOptions, OutputRecord } from "../../../application/job/output";
-import type { Board } from "../../../host/testing/board";
-import { Boards } from "../../../host/testing/boards";
-import { start as startAlertSite } from "./alert-site";
-import { PIN, startSite } from "./output-site";
-import type { Kit } from "./problem-site";
+import type { Cluster } from "../../../application/cluster.ts";
+import type { Output, OutputOptions, OutputRecord } from "../../../application/job/output.ts";
+import type { Board } from "../../../host/testing/board.ts";
+import { Boards } from "../../../host/testing/boards.ts";
+import { start as startAlertSite } from "./alert-site.ts";
+import { PIN, startSite } from "./output-site.ts";
+import type { Kit } from "./problem-site.ts";
 
 /** The first board has the output, and a timer writes `wish.level` to it. */
 async function start(options: OutputOptions = {}, hasRecord = false) {

@@ -1,10 +1,10 @@
 /** Simulated boards whose programs follow the list of problems, and drive a fault contact. */
-import type { Cluster } from "../../../application/cluster";
-import type * as Recipes from "../../../application/recipes/all";
-import { LEADER } from "../../../core/raft/data/role";
-import type { Board } from "../../../host/testing/board";
-import { Boards, type BoardsOptions } from "../../../host/testing/boards";
-import type { Timers } from "../../../platform/simulated/timers";
+import type { Cluster } from "../../../application/cluster.ts";
+import type * as Recipes from "../../../application/recipes/all.ts";
+import { LEADER } from "../../../core/raft/data/role.ts";
+import type { Board } from "../../../host/testing/board.ts";
+import { Boards, type BoardsOptions } from "../../../host/testing/boards.ts";
+import type { Timers } from "../../../platform/simulated/timers.ts";
 
 export const CONTACT = 5;
 /** Each problem reaches each list within this time. */

@@ -3,10 +3,10 @@
  * whole day, and BALSA_SEED chooses another seed.
  */
 import assert from "node:assert/strict";
-import type { Board } from "../../../host/testing/board";
-import { Random } from "../../../sim/random";
-import { start } from "./alert-site";
-import { CONTACT, type Kit, ProblemSite } from "./problem-site";
+import type { Board } from "../../../host/testing/board.ts";
+import { Random } from "../../../sim/random.ts";
+import { start } from "./alert-site.ts";
+import { CONTACT, type Kit, ProblemSite } from "./problem-site.ts";
 
 const seed = Number(process.env["BALSA_SEED"] ?? 1);
 const MINUTES = Number(process.env["BALSA_CONTACT_MINUTES"] ?? 6);

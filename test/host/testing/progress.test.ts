@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { mock } from "node:test";
-import { Boards } from "../../../host/testing/boards";
+import { Boards } from "../../../host/testing/boards.ts";
 
 describe("a long test", () => {
 	it("says under `node --test` how far it is, after each five seconds of processor time", async () => {

@@ -1,10 +1,10 @@
 /** The realistic radio must stay as hard as docs/network.md says, or the figures on that page mean nothing. */
 import assert from "node:assert/strict";
-import { Boards } from "../../../host/testing/boards";
-import { Air, TICK_MS } from "../../../host/testing/esp32/air";
-import { Chip } from "../../../host/testing/esp32/chip";
-import { REALISTIC } from "../../../host/testing/esp32/timing";
-import { tryQuietly } from "../../../host/testing/faults/try-faults";
+import { Boards } from "../../../host/testing/boards.ts";
+import { Air, TICK_MS } from "../../../host/testing/esp32/air.ts";
+import { Chip } from "../../../host/testing/esp32/chip.ts";
+import { REALISTIC } from "../../../host/testing/esp32/timing.ts";
+import { tryQuietly } from "../../../host/testing/faults/try-faults.ts";
 
 const program = new URL("../../../examples/pump/main.js", import.meta.url);
 

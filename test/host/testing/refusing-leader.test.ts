@@ -1,16 +1,16 @@
 /** During an update by cable, a leader of the previous release may refuse to relay until the cluster has been raised. */
 import assert from "node:assert/strict";
-import type { TimeOfDay } from "../../../application/recipes/all";
-import { LEVEL_NOT_SPOKEN } from "../../../core/reasons";
+import type { TimeOfDay } from "../../../application/recipes/all.ts";
+import { LEVEL_NOT_SPOKEN } from "../../../core/reasons.ts";
 import {
 	OPERATION_GOSSIP,
 	OPERATION_PROBLEMS,
 	OPERATION_TIME,
 	REQUEST_OPERATION,
-} from "../../../core/wire/client-messages";
-import type { Board } from "../../../host/testing/board";
-import { MINUTE_MS, start } from "./alert-site";
-import { CONTACT } from "./problem-site";
+} from "../../../core/wire/client-messages.ts";
+import type { Board } from "../../../host/testing/board.ts";
+import { MINUTE_MS, start } from "./alert-site.ts";
+import { CONTACT } from "./problem-site.ts";
 
 const RELAYED = [OPERATION_PROBLEMS, OPERATION_GOSSIP, OPERATION_TIME];
 

@@ -1,9 +1,9 @@
 /** What the owner is told of boards that lose their power. fitness.test.ts has losses in quick succession. */
 import assert from "node:assert/strict";
-import { RESETS } from "../../../core/text/resets";
-import type { Board } from "../../../host/testing/board";
-import { MINUTE_MS, start } from "./alert-site";
-import { CONTACT } from "./problem-site";
+import { RESETS } from "../../../core/text/resets.ts";
+import type { Board } from "../../../host/testing/board.ts";
+import { MINUTE_MS, start } from "./alert-site.ts";
+import { CONTACT } from "./problem-site.ts";
 
 const HOUR_MS = 60 * MINUTE_MS;
 

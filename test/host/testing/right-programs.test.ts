@@ -1,9 +1,9 @@
 /** What runs on a chip runs in a test, and a test begins as its project and its options say. */
 import assert from "node:assert/strict";
-import { Boards, type BoardsOptions } from "../../../host/exports/testing";
-import { tryQuietly } from "../../../host/testing/faults/try-faults";
-import { SAY } from "./one-board";
-import { projects } from "./project";
+import { Boards, type BoardsOptions } from "../../../host/exports/testing.ts";
+import { tryQuietly } from "../../../host/testing/faults/try-faults.ts";
+import { SAY } from "./one-board.ts";
+import { projects } from "./project.ts";
 
 const START = `import { fairShare, lastKnown, share } from "balsa/recipes"; ${SAY} const cluster = new Cluster();`;
 const including = (...names: string[]) => ({

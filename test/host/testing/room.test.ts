@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import type { BoardsOptions } from "../../../host/exports/testing";
-import { type Kit, Site } from "../../release/site";
+import type { BoardsOptions } from "../../../host/exports/testing.ts";
+import { type Kit, Site } from "../../release/site.ts";
 
 type Cluster = Kit["cluster"];
 

@@ -1,9 +1,9 @@
 /** A test sees the faults that it must excuse, and its report tells only what is so. */
 import assert from "node:assert/strict";
-import { type Board, Boards, type FaultOptions } from "../../../host/exports/testing";
-import { reportText } from "../../../host/testing/faults/report";
-import { tryQuietly } from "../../../host/testing/faults/try-faults";
-import { projects } from "./project";
+import { type Board, Boards, type FaultOptions } from "../../../host/exports/testing.ts";
+import { reportText } from "../../../host/testing/faults/report.ts";
+import { tryQuietly } from "../../../host/testing/faults/try-faults.ts";
+import { projects } from "./project.ts";
 
 const MINUTE = 60_000;
 const START = "const cluster = new Cluster();";

@@ -2,15 +2,15 @@
 import assert from "node:assert/strict";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { indexOfSource } from "../../../application/runtime/problem-sources";
-import type { Runtime } from "../../../application/runtime/runtime";
-import { bundleProgram } from "../../../host/build/emulated/program";
-import { type Board, Boards, type BoardsOptions } from "../../../host/exports/testing";
-import { tryQuietly } from "../../../host/testing/faults/try-faults";
-import { readingsOf, writeSensorProject } from "../../../scripts/build/sensors-page";
-import { page } from "../../docs/references";
-import { SAY } from "./one-board";
-import { projects } from "./project";
+import { indexOfSource } from "../../../application/runtime/problem-sources.ts";
+import type { Runtime } from "../../../application/runtime/runtime.ts";
+import { bundleProgram } from "../../../host/build/emulated/program.ts";
+import { type Board, Boards, type BoardsOptions } from "../../../host/exports/testing.ts";
+import { tryQuietly } from "../../../host/testing/faults/try-faults.ts";
+import { readingsOf, writeSensorProject } from "../../../scripts/build/sensors-page.ts";
+import { page } from "../../docs/references.ts";
+import { SAY } from "./one-board.ts";
+import { projects } from "./project.ts";
 
 const QUICK = { boards: 1, key: false, strict: true };
 const saidBy = ({ lines }: Board) => lines.flatMap((line) => (line.startsWith("said ") ? line.slice(5) : []));

@@ -1,10 +1,10 @@
 /** Alarms of the site, and the problems of the node, on simulated boards. */
 import assert from "node:assert/strict";
-import { DONE } from "../../../core/reasons";
-import { workProblems } from "../../../host/admin/work-problems";
-import type { Board } from "../../../host/testing/board";
-import { readProblems } from "../../../platform/node/client/problems";
-import { MINUTE_MS, start } from "./alert-site";
+import { DONE } from "../../../core/reasons.ts";
+import { workProblems } from "../../../host/admin/work-problems.ts";
+import type { Board } from "../../../host/testing/board.ts";
+import { readProblems } from "../../../platform/node/client/problems.ts";
+import { MINUTE_MS, start } from "./alert-site.ts";
 
 const KEY = "balsa/alerts/site/pit";
 const startSite = (options = {}) => start(options, { ofSite: true });

@@ -1,6 +1,6 @@
 /** The page and the alerts while the program keeps failing. */
 import assert from "node:assert/strict";
-import { MINUTE_MS, start } from "./alert-site";
+import { MINUTE_MS, start } from "./alert-site.ts";
 
 const NUMBER = { type: "number", min: 0, max: 9, default: 1 };
 const MANY = Object.fromEntries(

@@ -1,8 +1,8 @@
 /** `tryFaults` tries each kind of fault in each state of the outputs, and does not fail a correct test for that. */
 import assert from "node:assert/strict";
-import type { Board, Boards, FaultOptions } from "../../../host/exports/testing";
-import { tryQuietly } from "../../../host/testing/faults/try-faults";
-import { projects } from "./project";
+import type { Board, Boards, FaultOptions } from "../../../host/exports/testing.ts";
+import { tryQuietly } from "../../../host/testing/faults/try-faults.ts";
+import { projects } from "./project.ts";
 
 const MINUTE = 60_000;
 const running = (boards: Boards) => boards.high(4).length;

@@ -1,9 +1,9 @@
 /** What the owner is told when boards cannot do a job. */
 import assert from "node:assert/strict";
-import type { Job } from "../../../application/job/campaign";
-import type { Board } from "../../../host/testing/board";
-import { Boards } from "../../../host/testing/boards";
-import { MINUTE_MS, start } from "./alert-site";
+import type { Job } from "../../../application/job/campaign.ts";
+import type { Board } from "../../../host/testing/board.ts";
+import { Boards } from "../../../host/testing/boards.ts";
+import { MINUTE_MS, start } from "./alert-site.ts";
 
 const PUMP = 4;
 const STOP = "Farm: pump has no board that can run it";

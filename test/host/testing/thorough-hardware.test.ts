@@ -1,9 +1,9 @@
 /** `tryFaults` fails programs that cannot bear a failing device, a hang or a lost majority, and passes the others. */
 import assert from "node:assert/strict";
-import type { Board, Boards, FaultOptions } from "../../../host/exports/testing";
-import { reportText } from "../../../host/testing/faults/report";
-import { tryQuietly } from "../../../host/testing/faults/try-faults";
-import { projects } from "./project";
+import type { Board, Boards, FaultOptions } from "../../../host/exports/testing.ts";
+import { reportText } from "../../../host/testing/faults/report.ts";
+import { tryQuietly } from "../../../host/testing/faults/try-faults.ts";
+import { projects } from "./project.ts";
 
 type Options = Partial<FaultOptions>;
 /** The code has its mistake while `BUG` is true. */

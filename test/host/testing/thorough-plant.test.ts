@@ -1,10 +1,10 @@
 /** `tryFaults` excuses no broken rule, and tries what a plant does, but judges only what a program can keep. */
 import assert from "node:assert/strict";
-import type { Board, Boards, FaultOptions } from "../../../host/exports/testing";
-import { tryQuietly } from "../../../host/testing/faults/try-faults";
-import { MISTAKES } from "../../../scripts/verify/bugs/plants/mistakes";
-import { plantOptions } from "../../../scripts/verify/bugs/plants/tests";
-import { projects } from "./project";
+import type { Board, Boards, FaultOptions } from "../../../host/exports/testing.ts";
+import { tryQuietly } from "../../../host/testing/faults/try-faults.ts";
+import { MISTAKES } from "../../../scripts/verify/bugs/plants/mistakes.ts";
+import { plantOptions } from "../../../scripts/verify/bugs/plants/tests.ts";
+import { projects } from "./project.ts";
 
 type Options = Partial<FaultOptions>;
 /** The code has its mistake while `BUG` is true. */

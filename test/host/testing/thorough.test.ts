@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import type { Boards, FaultOptions } from "../../../host/exports/testing";
-import { reportText } from "../../../host/testing/faults/report";
-import { entitiesIn } from "../../../host/testing/faults/thorough/values";
-import { tryQuietly } from "../../../host/testing/faults/try-faults";
-import { projects } from "./project";
+import type { Boards, FaultOptions } from "../../../host/exports/testing.ts";
+import { reportText } from "../../../host/testing/faults/report.ts";
+import { entitiesIn } from "../../../host/testing/faults/thorough/values.ts";
+import { tryQuietly } from "../../../host/testing/faults/try-faults.ts";
+import { projects } from "./project.ts";
 
 const MINUTE = 60_000;
 const START = `import { add, pulseCounter, Queue, share, update } from "balsa/recipes"; import { servePage } from "balsa/page";

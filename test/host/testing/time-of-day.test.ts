@@ -1,14 +1,14 @@
 /** `timeOfDay` on simulated boards. Their clocks are up to 1 % off. */
 import assert from "node:assert/strict";
-import type { promise } from "../../../application/calls/promised";
-import type { TimeOfDay } from "../../../application/recipes/all";
-import { writeIntegers } from "../../../core/bytes";
-import { OPERATION_TIME } from "../../../core/wire/client-messages";
-import type { Board } from "../../../host/testing/board";
-import { Boards, type BoardsOptions } from "../../../host/testing/boards";
-import { libraryOf } from "../../../host/testing/library";
-import { Random } from "../../../sim/random";
-import { projects } from "./project";
+import type { promise } from "../../../application/calls/promised.ts";
+import type { TimeOfDay } from "../../../application/recipes/all.ts";
+import { writeIntegers } from "../../../core/bytes.ts";
+import { OPERATION_TIME } from "../../../core/wire/client-messages.ts";
+import type { Board } from "../../../host/testing/board.ts";
+import { Boards, type BoardsOptions } from "../../../host/testing/boards.ts";
+import { libraryOf } from "../../../host/testing/library.ts";
+import { Random } from "../../../sim/random.ts";
+import { projects } from "./project.ts";
 
 const [MINUTE, HOUR] = [60_000, 3_600_000];
 const START_MS = Date.UTC(2026, 5, 1, 4);

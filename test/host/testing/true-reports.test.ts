@@ -1,15 +1,15 @@
 /** What the boards list, post and show is true, also if a board knows only a part. */
 import assert from "node:assert/strict";
-import { sealUrl, URLS } from "../../../application/alerts/records";
-import { EVENTS } from "../../../application/events/lines";
-import { LINKS_KEY, type LoneState } from "../../../application/page/protocol";
-import { decodeReport } from "../../../core/text/problem-report";
-import { eventsIn } from "../../../host/entities/events";
-import type { sendAlerts } from "../../../host/exports/alerts";
-import { Boards } from "../../../host/testing/boards";
-import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
-import { MINUTE_MS, start } from "./alert-site";
-import { CONTACT, type Kit } from "./problem-site";
+import { sealUrl, URLS } from "../../../application/alerts/records.ts";
+import { EVENTS } from "../../../application/events/lines.ts";
+import { LINKS_KEY, type LoneState } from "../../../application/page/protocol.ts";
+import { decodeReport } from "../../../core/text/problem-report.ts";
+import { eventsIn } from "../../../host/entities/events.ts";
+import type { sendAlerts } from "../../../host/exports/alerts.ts";
+import { Boards } from "../../../host/testing/boards.ts";
+import { NODE_CIPHER } from "../../../platform/node/drivers/cipher.ts";
+import { MINUTE_MS, start } from "./alert-site.ts";
+import { CONTACT, type Kit } from "./problem-site.ts";
 
 describe("a long report of alarms of the site", () => {
 	it("ends none of them while it is cut off", async () => {

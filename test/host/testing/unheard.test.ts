@@ -1,9 +1,9 @@
 /** Which members a board's list says there is no word of. BALSA_LOSS_MINUTES=120 makes the lossy time longer. */
 import assert from "node:assert/strict";
-import { ProblemList } from "../../../application/problems/list";
-import type { Board } from "../../../host/testing/board";
-import { MINUTE_MS, start } from "./alert-site";
-import { CONTACT } from "./problem-site";
+import { ProblemList } from "../../../application/problems/list.ts";
+import type { Board } from "../../../host/testing/board.ts";
+import { MINUTE_MS, start } from "./alert-site.ts";
+import { CONTACT } from "./problem-site.ts";
 
 async function startFive() {
 	const site = await start({ boards: 5 });

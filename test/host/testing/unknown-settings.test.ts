@@ -1,9 +1,9 @@
 /** What a program writes to an output before its board has a copy of the store. */
 import assert from "node:assert/strict";
-import type { Output } from "../../../application/job/output";
-import { Boards } from "../../../host/testing/boards";
-import { ALONE, type Main, PIN, startSite } from "./output-site";
-import type { Kit } from "./problem-site";
+import type { Output } from "../../../application/job/output.ts";
+import { Boards } from "../../../host/testing/boards.ts";
+import { ALONE, type Main, PIN, startSite } from "./output-site.ts";
+import type { Kit } from "./problem-site.ts";
 
 const MODE = "pump/mode";
 const OFF = { keys: { [MODE]: "off" } };

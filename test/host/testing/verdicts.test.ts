@@ -1,8 +1,8 @@
 /** What fails a test, and what does not. */
 import assert from "node:assert/strict";
-import { Boards, type FaultOptions } from "../../../host/exports/testing";
-import { tryQuietly } from "../../../host/testing/faults/try-faults";
-import { projects } from "./project";
+import { Boards, type FaultOptions } from "../../../host/exports/testing.ts";
+import { tryQuietly } from "../../../host/testing/faults/try-faults.ts";
+import { projects } from "./project.ts";
 
 const MINUTE = 60_000;
 const PUMP = `const pump = new Cluster().lead("pump").output(4); pump.write(1);`;

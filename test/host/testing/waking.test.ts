@@ -1,7 +1,7 @@
 /** How a sleeping board joins, on the realistic radio. */
 import assert from "node:assert/strict";
-import { Boards } from "../../../host/testing/boards";
-import { projects } from "./project";
+import { Boards } from "../../../host/testing/boards.ts";
+import { projects } from "./project.ts";
 
 const program = new URL("./idle.program.js", import.meta.url);
 const SENSOR = `export default async function () {

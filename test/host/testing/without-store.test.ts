@@ -1,6 +1,6 @@
 /** Tests of programs whose `Cluster` refuses the calls of the store. */
 import assert from "node:assert/strict";
-import { Boards, tryFaults } from "../../../host/exports/testing";
+import { Boards, tryFaults } from "../../../host/exports/testing.ts";
 
 const MACHINE = new URL("./machine.program.js", import.meta.url);
 const CLOSING = new URL("./closing.program.js", import.meta.url);

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { imageOf } from "../../../host/admin/update/image";
-import { esp32Image } from "./esp32-image";
+import { imageOf } from "../../../host/admin/update/image.ts";
+import { esp32Image } from "./esp32-image.ts";
 
 describe("a firmware file", () => {
 	it("of an ESP32 is sent as it is, and the hash of its ELF file names it", () =>

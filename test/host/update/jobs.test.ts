@@ -1,9 +1,9 @@
 /** How an update judges whether the jobs start. test/boards/application.test.ts has the same on emulated boards. */
 import assert from "node:assert/strict";
-import type { ClusterError } from "../../../application/runtime/errors";
-import { NO_LEADER, VALUE_TOO_LARGE } from "../../../core/reasons";
-import { jobStatesOf } from "../../../platform/node/client/records";
-import { type Parts, PIN, type Program, workSites } from "./work-site";
+import type { ClusterError } from "../../../application/runtime/errors.ts";
+import { NO_LEADER, VALUE_TOO_LARGE } from "../../../core/reasons.ts";
+import { jobStatesOf } from "../../../platform/node/client/records.ts";
+import { type Parts, PIN, type Program, workSites } from "./work-site.ts";
 
 const QUICK = ["--trial", "0"];
 

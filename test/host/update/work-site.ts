@@ -1,9 +1,9 @@
 /** The real `balsa update` with three simulated members, whose images are functions of a test. */
 import assert from "node:assert/strict";
-import type { Cluster } from "../../../application/cluster";
-import { BASE_LEVEL } from "../../../core/level";
-import type { Board } from "../../../host/exports/testing";
-import { type Library, UpdateSite } from "../../release/update-site";
+import type { Cluster } from "../../../application/cluster.ts";
+import { BASE_LEVEL } from "../../../core/level.ts";
+import type { Board } from "../../../host/exports/testing.ts";
+import { type Library, UpdateSite } from "../../release/update-site.ts";
 
 export interface Parts {
 	readonly cluster: Cluster;

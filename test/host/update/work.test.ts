@@ -1,7 +1,7 @@
 /** How an update compares the faults and the names of the jobs. jobs.test.ts has the jobs that fail to start. */
 import assert from "node:assert/strict";
-import { EXCLUDING, waiterKey } from "../../../core/client/keys";
-import { PIN, type Program, pump, workSites } from "./work-site";
+import { EXCLUDING, waiterKey } from "../../../core/client/keys.ts";
+import { PIN, type Program, pump, workSites } from "./work-site.ts";
 
 const blindAfter = (limit: number) => pump((_, seconds) => (seconds >= limit ? "no temperature" : undefined));
 const own: Program = ({ cluster }) => cluster.output(PIN).write(1);

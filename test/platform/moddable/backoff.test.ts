@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import * as fc from "fast-check";
-import { CONNECTED, CONNECTING, IDLE, type Radio, Reconnector } from "../../../platform/moddable/backoff";
+import { CONNECTED, CONNECTING, IDLE, type Radio, Reconnector } from "../../../platform/moddable/backoff.ts";
 
 /** A radio whose access point answers as the test wants. */
 class ScriptedRadio implements Radio {

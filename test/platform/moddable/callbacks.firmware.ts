@@ -1,7 +1,7 @@
 /** callbacks.c with each kind of object that the SDK keeps alive (drivers.test.ts). */
 import { callbackCount } from "../../../platform/moddable/natives";
 import { print } from "../../../platform/qemu/board";
-import { equal } from "../../core/bytes-cases";
+import { equal } from "../../core/bytes-cases.ts";
 import { forgetAll, remember, withHooks, withoutHooks } from "./model/holders";
 
 function adds(count: number, what: string, root: object): void {

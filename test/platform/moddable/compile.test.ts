@@ -7,11 +7,11 @@ import { execFileSync } from "node:child_process";
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
-import { chipOf } from "../../../host/build/moddable/chips";
-import { ROOT } from "../../../host/paths";
-import { RISCV_COMPILER, RISCV_FLAGS } from "../../../scripts/build/riscv";
-import { describeXs } from "../../xs-tools";
-import { espHeaders } from "./esp-headers";
+import { chipOf } from "../../../host/build/moddable/chips.ts";
+import { ROOT } from "../../../host/paths.ts";
+import { RISCV_COMPILER, RISCV_FLAGS } from "../../../scripts/build/riscv.ts";
+import { describeXs } from "../../xs-tools.ts";
+import { espHeaders } from "./esp-headers.ts";
 
 const FOLDERS = ["platform/moddable", "platform/moddable/sleep", "platform/native"].map((folder) => join(ROOT, folder));
 const WARNINGS = ["-Wall", "-Wextra", "-Wshadow", "-Wconversion", "-Werror"];

@@ -1,8 +1,8 @@
 /** What the default image of an ESP32 costs on RV32IMC. `npm run bench -- --chips` prints the figures. */
 import assert from "node:assert/strict";
-import { IMAGES, type Measured, measureImage } from "../../../scripts/measure/chip/measure";
-import { CHIP_MODELS, millisecondsOf } from "../../../scripts/measure/chip/model";
-import { describeRiscv } from "../../xs-tools";
+import { IMAGES, type Measured, measureImage } from "../../../scripts/measure/chip/measure.ts";
+import { CHIP_MODELS, millisecondsOf } from "../../../scripts/measure/chip/model.ts";
+import { describeRiscv } from "../../xs-tools.ts";
 
 const MARGIN = 1.05;
 /** Instructions of an entry without a key. */

@@ -2,13 +2,13 @@
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { buildHost } from "../../../host/build/emulated/build";
-import { HOST_COMPILER } from "../../../host/build/toolchain/engine";
-import { compileObjects } from "../../../host/build/toolchain/objects";
-import { BUILD, LWIP, ROOT } from "../../../host/paths";
-import { must } from "../../../host/system/process";
-import { describeXs } from "../../xs-tools";
-import { espHeaders } from "./esp-headers";
+import { buildHost } from "../../../host/build/emulated/build.ts";
+import { HOST_COMPILER } from "../../../host/build/toolchain/engine.ts";
+import { compileObjects } from "../../../host/build/toolchain/objects.ts";
+import { BUILD, LWIP, ROOT } from "../../../host/paths.ts";
+import { must } from "../../../host/system/process.ts";
+import { describeXs } from "../../xs-tools.ts";
+import { espHeaders } from "./esp-headers.ts";
 
 const HERE = import.meta.dirname;
 const FOLDER = join(BUILD, "esp32-drivers");

@@ -1,8 +1,8 @@
 /** Lets the C of an ESP32 compile without ESP-IDF. */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { hostFlags } from "../../../host/build/toolchain/engine";
-import { LWIP } from "../../../host/paths";
+import { hostFlags } from "../../../host/build/toolchain/engine.ts";
+import { LWIP } from "../../../host/paths.ts";
 
 /** The headers for which esp-idf.h stands. */
 const HEADERS = [

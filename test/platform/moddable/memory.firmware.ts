@@ -1,7 +1,7 @@
 /** crypto.c when the chip's heap is empty, and gauges.c when that of XS is full of garbage (drivers.test.ts). */
 import { heapUsedBytes } from "../../../platform/moddable/natives";
 import { print } from "../../../platform/qemu/board";
-import { equal } from "../../core/bytes-cases";
+import { equal } from "../../core/bytes-cases.ts";
 import { denyBlock } from "./model/heap";
 import { authenticate, derive, open, seal } from "./model/psa";
 

@@ -1,9 +1,9 @@
 /** partition.c under the real journal, over a NOR chip whose power fails (drivers.test.ts). */
-import { ENTRY_COMMAND, ENTRY_HEADER_BYTES, writeEntryHeader } from "../../../core/entry";
-import { DeviceFlash } from "../../../platform/moddable/flash";
+import { ENTRY_COMMAND, ENTRY_HEADER_BYTES, writeEntryHeader } from "../../../core/entry.ts";
+import { DeviceFlash } from "../../../platform/moddable/flash.ts";
 import { print } from "../../../platform/qemu/board";
-import { equal } from "../../core/bytes-cases";
-import { FLASH_CASES, fillJournal, journalOn, refuses } from "../flash-cases";
+import { equal } from "../../core/bytes-cases.ts";
+import { FLASH_CASES, fillJournal, journalOn, refuses } from "../flash-cases.ts";
 import { powerOn } from "./model/model";
 
 const CUTS = 60;

@@ -3,9 +3,9 @@ import assert from "node:assert/strict";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { NO_CONNECTION, NO_MEMORY, NO_STATUS, NO_TLS, NO_URL } from "../../../application/alerts/post";
-import { ROOT } from "../../../host/paths";
-import { cProgram } from "../c-program";
+import { NO_CONNECTION, NO_MEMORY, NO_STATUS, NO_TLS, NO_URL } from "../../../application/alerts/post.ts";
+import { ROOT } from "../../../host/paths.ts";
+import { cProgram } from "../c-program.ts";
 
 const read = (name: string) => readFileSync(join(ROOT, "platform/moddable/alerts", name), "utf8");
 const OK = "HTTP/1.1 200 OK";

@@ -1,8 +1,8 @@
 /** Bounds what a program's calls cost on RV32IMC. `npm run bench -- --program` prints the figures. */
 import assert from "node:assert/strict";
-import { buildProgram, measureSuite } from "../../../scripts/measure/program/measure";
-import type { Row } from "../../../scripts/measure/program/meter";
-import { describeRiscv } from "../../xs-tools";
+import { buildProgram, measureSuite } from "../../../scripts/measure/program/measure.ts";
+import type { Row } from "../../../scripts/measure/program/meter.ts";
+import { describeRiscv } from "../../xs-tools.ts";
 
 const MARGIN = 1.1;
 /** By row: thousands of instructions, and bytes of the machine stack. The C library has the `jmp_buf` of Espressif's newlib. */

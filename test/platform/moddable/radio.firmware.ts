@@ -14,7 +14,7 @@ import {
 	radioSetChannel,
 } from "../../../platform/moddable/natives";
 import { print } from "../../../platform/qemu/board";
-import { equal } from "../../core/bytes-cases";
+import { equal } from "../../core/bytes-cases.ts";
 import { occupyQueue, serveQueue } from "./model/model";
 import { awaitFrames, denyDriver, endSend, isHearing, lastCall, postEvent, startFrames } from "./model/wifi";
 

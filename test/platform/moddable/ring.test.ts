@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { describeXs } from "../../xs-tools";
+import { describeXs } from "../../xs-tools.ts";
 
 const HERE = fileURLToPath(new URL(".", import.meta.url));
 const DRIVERS = fileURLToPath(new URL("../../../platform/moddable/", import.meta.url));

@@ -1,9 +1,9 @@
 /** datagram.c and multicast.c between the threads of radio, lwIP and script (drivers.test.ts). */
 
-import { compare } from "../../../core/bytes";
-import { DROP_TAG } from "../../../core/wire/drops";
-import { CLIENT_ID, Frame } from "../../../core/wire/frame";
-import { bytesOf } from "../../../firmware/board/text";
+import { compare } from "../../../core/bytes.ts";
+import { DROP_TAG } from "../../../core/wire/drops.ts";
+import { CLIENT_ID, Frame } from "../../../core/wire/frame.ts";
+import { bytesOf } from "../../../firmware/board/text.ts";
 import {
 	datagramsDropped,
 	multicastAddress,
@@ -12,9 +12,9 @@ import {
 	multicastReceive,
 	multicastSend,
 } from "../../../platform/moddable/natives";
-import { DeviceNetwork } from "../../../platform/moddable/network";
+import { DeviceNetwork } from "../../../platform/moddable/network.ts";
 import { print } from "../../../platform/qemu/board";
-import { equal } from "../../core/bytes-cases";
+import { equal } from "../../core/bytes-cases.ts";
 import {
 	awaitRadio,
 	blocks,

@@ -3,10 +3,10 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { RISCV } from "../../../host/build/toolchain/processors";
-import { ROOT } from "../../../host/paths";
-import { measureStack } from "../../../scripts/measure/esp32/stack/measure";
-import { describeRiscv } from "../../xs-tools";
+import { RISCV } from "../../../host/build/toolchain/processors.ts";
+import { ROOT } from "../../../host/paths.ts";
+import { measureStack } from "../../../scripts/measure/esp32/stack/measure.ts";
+import { describeRiscv } from "../../xs-tools.ts";
 
 const TASK_BYTES = 10_240;
 /**

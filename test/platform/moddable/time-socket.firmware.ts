@@ -1,7 +1,7 @@
 /** time-socket.c over lwIP's resolver (drivers.test.ts). */
 import { timeReceive, timeSend } from "../../../platform/moddable/natives";
 import { print } from "../../../platform/qemu/board";
-import { equal } from "../../core/bytes-cases";
+import { equal } from "../../core/bytes-cases.ts";
 import { awaitRadio, blocks, denyMemory, lastSent, startRadio, startStack } from "./model/model";
 
 const OWN = 0xc0a8010b;

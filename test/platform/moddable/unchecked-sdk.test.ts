@@ -4,14 +4,14 @@ import { spawnSync } from "node:child_process";
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Plugin } from "esbuild";
-import { buildHost } from "../../../host/build/emulated/build";
-import { CHECKED_RELEASE } from "../../../host/build/moddable/release";
-import { compileObjects } from "../../../host/build/toolchain/objects";
-import { BUILD, NATIVE, QEMU, ROOT } from "../../../host/paths";
-import { must } from "../../../host/system/process";
-import { SUM } from "../../../scripts/harness/run-on-xs";
-import { describeXs } from "../../xs-tools";
-import { espHeaders } from "./esp-headers";
+import { buildHost } from "../../../host/build/emulated/build.ts";
+import { CHECKED_RELEASE } from "../../../host/build/moddable/release.ts";
+import { compileObjects } from "../../../host/build/toolchain/objects.ts";
+import { BUILD, NATIVE, QEMU, ROOT } from "../../../host/paths.ts";
+import { must } from "../../../host/system/process.ts";
+import { SUM } from "../../../scripts/harness/run-on-xs.ts";
+import { describeXs } from "../../xs-tools.ts";
+import { espHeaders } from "./esp-headers.ts";
 
 const FOLDER = join(BUILD, "unchecked-sdk");
 const CONFIG = ["ESP_TASK_WDT_EN", "ESP_TASK_WDT_PANIC", "ESP_TASK_WDT_TIMEOUT_S=10", "IDF_TARGET_ESP32"]
@@ -52,7 +52,7 @@ describeXs("the C of an ESP32, with an SDK that is not checked", () => {
 		const redirect: Plugin = {
 			name: "portable",
 			setup: ({ onResolve, resolve }) =>
-				onResolve({ filter: /\/bytes$/ }, ({ kind }) => resolve("./portable", { kind, resolveDir: FOLDER })),
+				onResolve({ filter: /\/bytes\.ts$/ }, ({ kind }) => resolve("./portable", { kind, resolveDir: FOLDER })),
 		};
 		const { path } = await buildHost({
 			entry,

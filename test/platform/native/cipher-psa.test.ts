@@ -1,8 +1,8 @@
 /** The cryptography of an ESP32, over the PSA Crypto API of this machine's mbed TLS: the published vectors. */
 import assert from "node:assert/strict";
-import { describeXs } from "../../xs-tools";
-import { cProgram } from "../c-program";
-import { AUTHENTICATED, DERIVED, SEALED } from "../cipher-cases";
+import { describeXs } from "../../xs-tools.ts";
+import { cProgram } from "../c-program.ts";
+import { AUTHENTICATED, DERIVED, SEALED } from "../cipher-cases.ts";
 
 const line = (...words: string[]) => words.join(" x");
 

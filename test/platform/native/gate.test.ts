@@ -1,11 +1,11 @@
 /** The drivers' gate: it lets through what the frame accepts, and C and TypeScript agree on every datagram. */
 import assert from "node:assert/strict";
-import { ACCEPTED, DROP_RECEIVER, DROP_SENDER, DROP_TAG } from "../../../core/wire/drops";
-import { CLIENT_ID, Frame, HELLO_FLAG } from "../../../core/wire/frame";
-import { CROWD, Gate, KNOWN, STRANGER, STRANGER_MS, STRANGERS_BURST } from "../../../platform/node/drivers/gate";
-import { Random } from "../../../sim/random";
-import { describeXs } from "../../xs-tools";
-import { cProgram } from "../c-program";
+import { ACCEPTED, DROP_RECEIVER, DROP_SENDER, DROP_TAG } from "../../../core/wire/drops.ts";
+import { CLIENT_ID, Frame, HELLO_FLAG } from "../../../core/wire/frame.ts";
+import { CROWD, Gate, KNOWN, STRANGER, STRANGER_MS, STRANGERS_BURST } from "../../../platform/node/drivers/gate.ts";
+import { Random } from "../../../sim/random.ts";
+import { describeXs } from "../../xs-tools.ts";
+import { cProgram } from "../c-program.ts";
 
 const CLUSTER = [0x12345678, 0x9abcdef0] as const;
 const PLACES = 7;

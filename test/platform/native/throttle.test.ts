@@ -1,9 +1,9 @@
 /** The drivers' token buckets: they stop a flood and nobody else, and C and TypeScript agree on every datagram. */
 import assert from "node:assert/strict";
-import { PROOF_MS, Throttle, TOKEN_MS, TOKENS } from "../../../platform/node/drivers/throttle";
-import { Random } from "../../../sim/random";
-import { describeXs } from "../../xs-tools";
-import { cProgram } from "../c-program";
+import { PROOF_MS, Throttle, TOKEN_MS, TOKENS } from "../../../platform/node/drivers/throttle.ts";
+import { Random } from "../../../sim/random.ts";
+import { describeXs } from "../../xs-tools.ts";
+import { cProgram } from "../c-program.ts";
 
 const ATTACKER = 0x0a4d0063;
 const MEMBER = 0x0a4d0002;

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { describeXs } from "../../xs-tools";
-import { cProgram } from "../c-program";
+import { describeXs } from "../../xs-tools.ts";
+import { cProgram } from "../c-program.ts";
 
 describeXs("the strings of a chip's engine", () => {
 	const run = cProgram(["test/platform/native/utf8-test.c"]);

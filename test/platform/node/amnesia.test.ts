@@ -2,12 +2,12 @@ import assert from "node:assert/strict";
 import { closeSync, mkdtempSync, openSync, rmSync, writeSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { planLayout } from "../../../core/journal/medium/layout";
-import { PROFILE_M } from "../../../core/limits";
-import { ImageFlash } from "../../../platform/node/member/image";
-import { BalsaMember, flashPath, type MemberOptions } from "../../../platform/node/member/member";
-import { freePort } from "../../../scripts/harness/ports";
-import { runCommand } from "../../host/cli/in-process";
+import { planLayout } from "../../../core/journal/medium/layout.ts";
+import { PROFILE_M } from "../../../core/limits.ts";
+import { ImageFlash } from "../../../platform/node/member/image.ts";
+import { BalsaMember, flashPath, type MemberOptions } from "../../../platform/node/member/member.ts";
+import { freePort } from "../../../scripts/harness/ports.ts";
+import { runCommand } from "../../host/cli/in-process.ts";
 
 const CLUSTER_ID = "0ba15a0011223344";
 

@@ -1,18 +1,18 @@
 /** Every method of the client for Node.js with odd arguments, at a member in this process. */
 import assert from "node:assert/strict";
 import { inspect } from "node:util";
-import { SERIALIZABLE } from "../../../core/client/optimistic";
-import { Configuration } from "../../../core/configuration";
-import { BAD_REQUEST, DONE, UNREACHABLE } from "../../../core/reasons";
-import { KEYS_ADD, UPDATE_LOOK } from "../../../core/wire/client-messages";
-import { type Answer, BalsaClient, type ClientOptions } from "../../../platform/node/client/client";
-import { RecipeDriver } from "../../../platform/node/client/recipe-driver";
-import { endpointOf } from "../../../platform/node/drivers/names";
-import { Random } from "../../../sim/random";
-import { cases } from "../../cases";
-import { invoke, methodsOf, ODD, oddArguments, pathsOf, replaced, type Sample } from "../../core/client/odd";
-import { callsOf, SAMPLES_FILE } from "../../core/store/command-samples";
-import { HostCluster } from "../../host/cli/host-cluster";
+import { SERIALIZABLE } from "../../../core/client/optimistic.ts";
+import { Configuration } from "../../../core/configuration.ts";
+import { BAD_REQUEST, DONE, UNREACHABLE } from "../../../core/reasons.ts";
+import { KEYS_ADD, UPDATE_LOOK } from "../../../core/wire/client-messages.ts";
+import { type Answer, BalsaClient, type ClientOptions } from "../../../platform/node/client/client.ts";
+import { RecipeDriver } from "../../../platform/node/client/recipe-driver.ts";
+import { endpointOf } from "../../../platform/node/drivers/names.ts";
+import { Random } from "../../../sim/random.ts";
+import { cases } from "../../cases.ts";
+import { invoke, methodsOf, ODD, oddArguments, pathsOf, replaced, type Sample } from "../../core/client/odd.ts";
+import { callsOf, SAMPLES_FILE } from "../../core/store/command-samples.ts";
+import { HostCluster } from "../../host/cli/host-cluster.ts";
 
 const timeoutMs = 60_000;
 const [key, value, from, to, member] = ["k", "v", "a", "z", 1];

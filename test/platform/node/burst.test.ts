@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { Client } from "../../../core/client/client";
-import { RETRY_MS_MIN } from "../../../core/client/timing";
-import { Burst } from "../../../platform/node/client/burst";
-import { LIMITS } from "../../../platform/node/client/connection";
-import { CLUSTER_HIGH, CLUSTER_LOW, FakeCluster } from "../../core/client/fake-cluster";
+import { Client } from "../../../core/client/client.ts";
+import { RETRY_MS_MIN } from "../../../core/client/timing.ts";
+import { Burst } from "../../../platform/node/client/burst.ts";
+import { LIMITS } from "../../../platform/node/client/connection.ts";
+import { CLUSTER_HIGH, CLUSTER_LOW, FakeCluster } from "../../core/client/fake-cluster.ts";
 
 const KEY = Uint8Array.of(1);
 

@@ -1,10 +1,15 @@
 import { strict as assert } from "node:assert";
-import { WINDOW } from "../../../core/command";
-import { BUSY, DONE, NOT_LEADER, OUTCOME_UNKNOWN, UNREACHABLE } from "../../../core/reasons";
-import { OPERATION_GET, OPERATION_MEMBERS, OPERATION_RANGE, OPERATION_WRITE } from "../../../core/wire/client-messages";
-import { BalsaClient } from "../../../platform/node/client/client";
-import { CLUSTER_HIGH, CLUSTER_LOW, SILENT } from "../../core/client/fake-cluster";
-import { UdpCluster } from "./udp-cluster";
+import { WINDOW } from "../../../core/command.ts";
+import { BUSY, DONE, NOT_LEADER, OUTCOME_UNKNOWN, UNREACHABLE } from "../../../core/reasons.ts";
+import {
+	OPERATION_GET,
+	OPERATION_MEMBERS,
+	OPERATION_RANGE,
+	OPERATION_WRITE,
+} from "../../../core/wire/client-messages.ts";
+import { BalsaClient } from "../../../platform/node/client/client.ts";
+import { CLUSTER_HIGH, CLUSTER_LOW, SILENT } from "../../core/client/fake-cluster.ts";
+import { UdpCluster } from "./udp-cluster.ts";
 
 describe("host client", () => {
 	let udp: UdpCluster;

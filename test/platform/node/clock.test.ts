@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { NodeClock, type TimeSources } from "../../../platform/node/drivers/clock";
-import { NodeEntropy } from "../../../platform/node/drivers/entropy";
+import { NodeClock, type TimeSources } from "../../../platform/node/drivers/clock.ts";
+import { NodeEntropy } from "../../../platform/node/drivers/entropy.ts";
 
 /** Three clocks that a test moves. */
 class Times implements TimeSources {

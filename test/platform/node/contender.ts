@@ -1,7 +1,7 @@
 /** A process that competes for a file: `hold` keeps it until the process is killed, `rounds` takes it 25 times. */
 import { closeSync, constants, rmSync, writeFileSync, writeSync } from "node:fs";
-import { openLocked } from "../../../platform/node/files/locked-file";
-import { Refusal } from "../../../platform/node/refusal";
+import { openLocked } from "../../../platform/node/files/locked-file.ts";
+import { Refusal } from "../../../platform/node/refusal.ts";
 
 const [mode, path] = process.argv.slice(2);
 const ROUNDS = 25;

@@ -11,11 +11,17 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
-import { writeFlash } from "../../../host/emulator/flash-file";
-import { NodeFlash } from "../../../platform/node/drivers/flash";
-import { bytesWriter, inFolder, makeFolder, writeFiles, writeWhole } from "../../../platform/node/files/durable-file";
-import { openLocked } from "../../../platform/node/files/locked-file";
-import { watchFiles } from "./watched-files";
+import { writeFlash } from "../../../host/emulator/flash-file.ts";
+import { NodeFlash } from "../../../platform/node/drivers/flash.ts";
+import {
+	bytesWriter,
+	inFolder,
+	makeFolder,
+	writeFiles,
+	writeWhole,
+} from "../../../platform/node/files/durable-file.ts";
+import { openLocked } from "../../../platform/node/files/locked-file.ts";
+import { watchFiles } from "./watched-files.ts";
 
 describe("a new file is on disk when the call returns", () => {
 	let folder = "";

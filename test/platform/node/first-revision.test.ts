@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { INDEX_MAX } from "../../../core/raft/data/messages";
-import { RECOVERY_STEP } from "../../../core/replica/recover";
-import { firstRevision } from "../../../platform/node/member/first-revision";
+import { INDEX_MAX } from "../../../core/raft/data/messages.ts";
+import { RECOVERY_STEP } from "../../../core/replica/recover.ts";
+import { firstRevision } from "../../../platform/node/member/first-revision.ts";
 
 const NOW_MS = Date.UTC(2027, 0, 1);
 

@@ -3,11 +3,11 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { linkSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { format } from "../../../core/journal/boot/format";
-import { NodeFlash } from "../../../platform/node/drivers/flash";
-import { append, entry, FIRST_STREAM, IDENTITY, joined, LIMITS, readLog, same } from "../../core/journal/model";
-import { readyJournal } from "../../core/journal/ready";
-import { watchFiles } from "./watched-files";
+import { format } from "../../../core/journal/boot/format.ts";
+import { NodeFlash } from "../../../platform/node/drivers/flash.ts";
+import { append, entry, FIRST_STREAM, IDENTITY, joined, LIMITS, readLog, same } from "../../core/journal/model.ts";
+import { readyJournal } from "../../core/journal/ready.ts";
+import { watchFiles } from "./watched-files.ts";
 
 const OPTIONS = { size: 64 * 1024, sectorSize: 1024 };
 
@@ -111,7 +111,7 @@ describe("flash in a file", () => {
  */
 function writeUntilKilled(path: string, lines: number): Promise<number> {
 	const script = join(import.meta.dirname, "writer.ts");
-	const child: ChildProcess = spawn(process.execPath, ["--import", "tsx", script, path], {
+	const child: ChildProcess = spawn(process.execPath, [script, path], {
 		stdio: ["ignore", "pipe", "inherit"],
 	});
 	let said = "";

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { spawn, spawnSync } from "node:child_process";
 import { closeSync, constants, openSync } from "node:fs";
-import { readUpTo } from "../../../platform/node/files/limited-file";
-import { Scratch } from "../../stored/golden";
+import { readUpTo } from "../../../platform/node/files/limited-file.ts";
+import { Scratch } from "../../stored/golden.ts";
 
 describe("the reader with a limit", () => {
 	const scratch = new Scratch();

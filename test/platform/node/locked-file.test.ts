@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { existsSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { pathWithoutLinux } from "../../../scripts/verify/test/other-system";
+import { pathWithoutLinux } from "../../../scripts/verify/test/other-system.ts";
 
 const CONTENDER = join(import.meta.dirname, "contender.ts");
 const UNSHARE = ["--pid", "--fork", "--mount-proc", "--kill-child=KILL"];
@@ -25,7 +25,7 @@ describe("the lock of a flash file", () => {
 
 	/** @param prefix words before `node`, for a process in another namespace */
 	function start(mode: string, prefix: readonly string[] = []): ChildProcess {
-		const words = [...prefix, process.execPath, "--import", "tsx", CONTENDER, mode, path];
+		const words = [...prefix, process.execPath, CONTENDER, mode, path];
 		const child = spawn(words[0], words.slice(1), { stdio: ["ignore", "pipe", "inherit"] });
 		children.push(child);
 		return child;

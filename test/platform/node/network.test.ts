@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { setTimeout as delay } from "node:timers/promises";
-import { addressName, addressNumber, NodeNetwork } from "../../../platform/node/drivers/network";
+import { addressName, addressNumber, NodeNetwork } from "../../../platform/node/drivers/network.ts";
 
 const LOCALHOST = 0x7f000001;
 

@@ -2,10 +2,10 @@ import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, truncateSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { PROFILE_L, PROFILE_M } from "../../../core/limits";
-import { BalsaMember, flashPath } from "../../../platform/node/member/member";
-import { freePort } from "../../../scripts/harness/ports";
-import { runCommand } from "../../host/cli/in-process";
+import { PROFILE_L, PROFILE_M } from "../../../core/limits.ts";
+import { BalsaMember, flashPath } from "../../../platform/node/member/member.ts";
+import { freePort } from "../../../scripts/harness/ports.ts";
+import { runCommand } from "../../host/cli/in-process.ts";
 
 const CLUSTER_ID = "0ba15a0011223344";
 

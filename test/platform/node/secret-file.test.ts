@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { makeSecretFile, readClientFile } from "../../../platform/node/files/secret-file";
-import { Scratch } from "../../stored/golden";
-import { watchFiles } from "./watched-files";
+import { makeSecretFile, readClientFile } from "../../../platform/node/files/secret-file.ts";
+import { Scratch } from "../../stored/golden.ts";
+import { watchFiles } from "./watched-files.ts";
 
 const DIGITS = "0f".repeat(32);
 const bytes = new Uint8Array(32).fill(15);

@@ -3,11 +3,11 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { share } from "../../../application/recipes/all";
-import { main } from "../../../host/cli/main";
-import Cluster from "../../../host/exports/application";
-import { profileNamed } from "../../../platform/node/member/profile";
-import { HostCluster } from "../../host/cli/host-cluster";
+import { share } from "../../../application/recipes/all.ts";
+import { main } from "../../../host/cli/main.ts";
+import Cluster from "../../../host/exports/application.ts";
+import { profileNamed } from "../../../platform/node/member/profile.ts";
+import { HostCluster } from "../../host/cli/host-cluster.ts";
 
 const EVENTS = ["unhandledRejection", "SIGINT", "SIGTERM"];
 const IMPORTS = `import Cluster from "balsa"; import { share } from "balsa/recipes"; import Digital from "pins/digital";

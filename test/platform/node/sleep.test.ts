@@ -1,11 +1,11 @@
 /** A client on a host that sleeps: its timers and `performance.now()` stand still, and the other clocks go on. */
 import assert from "node:assert/strict";
-import { Lock } from "../../../core/client/recipes/lock";
-import { Connection } from "../../../platform/node/client/connection";
-import { keepLeaseAlive } from "../../../platform/node/client/leases";
-import { RecipeDriver } from "../../../platform/node/client/recipe-driver";
-import { NodeClock } from "../../../platform/node/drivers/clock";
-import { HostCluster } from "../../host/cli/host-cluster";
+import { Lock } from "../../../core/client/recipes/lock.ts";
+import { Connection } from "../../../platform/node/client/connection.ts";
+import { keepLeaseAlive } from "../../../platform/node/client/leases.ts";
+import { RecipeDriver } from "../../../platform/node/client/recipe-driver.ts";
+import { NodeClock } from "../../../platform/node/drivers/clock.ts";
+import { HostCluster } from "../../host/cli/host-cluster.ts";
 
 /** Far longer than the test may take, so no timer of the lease ends by itself. */
 const SECONDS = 100_000;

@@ -3,12 +3,12 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
-import * as core from "../../../host/exports/core";
-import { BalsaMember } from "../../../platform/node/member/member";
-import { profileNamed } from "../../../platform/node/member/profile";
-import { blocksOf } from "../../docs/references";
-import { HostCluster } from "../../host/cli/host-cluster";
-import { Tape } from "../../host/conformance/tape";
+import * as core from "../../../host/exports/core.ts";
+import { BalsaMember } from "../../../platform/node/member/member.ts";
+import { profileNamed } from "../../../platform/node/member/profile.ts";
+import { blocksOf } from "../../docs/references.ts";
+import { HostCluster } from "../../host/cli/host-cluster.ts";
+import { Tape } from "../../host/conformance/tape.ts";
 
 const LIMIT = 23_881;
 

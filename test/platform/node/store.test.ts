@@ -1,7 +1,7 @@
 import { strict as assert } from "node:assert";
 import * as fc from "fast-check";
-import { SERIALIZABLE, SNAPSHOT_ISOLATION } from "../../../core/client/optimistic";
-import { PUT } from "../../../core/command";
+import { SERIALIZABLE, SNAPSHOT_ISOLATION } from "../../../core/client/optimistic.ts";
+import { PUT } from "../../../core/command.ts";
 import {
 	BAD_REQUEST,
 	COMPACTED,
@@ -11,13 +11,13 @@ import {
 	KEY_NOT_FOUND,
 	LEASE_NOT_FOUND,
 	REQUEST_TOO_LARGE,
-} from "../../../core/reasons";
-import { OPERATION_RANGE } from "../../../core/wire/client-messages";
-import type { RangeAnswer } from "../../../platform/node/client/answers";
-import { BalsaClient } from "../../../platform/node/client/client";
-import { withPrefix } from "../../../platform/node/client/data";
-import { CLUSTER_HIGH, CLUSTER_LOW } from "../../core/client/fake-cluster";
-import { UdpCluster } from "./udp-cluster";
+} from "../../../core/reasons.ts";
+import { OPERATION_RANGE } from "../../../core/wire/client-messages.ts";
+import type { RangeAnswer } from "../../../platform/node/client/answers.ts";
+import { BalsaClient } from "../../../platform/node/client/client.ts";
+import { withPrefix } from "../../../platform/node/client/data.ts";
+import { CLUSTER_HIGH, CLUSTER_LOW } from "../../core/client/fake-cluster.ts";
+import { UdpCluster } from "./udp-cluster.ts";
 
 const text = (bytes: Uint8Array | undefined): string => Buffer.from(bytes ?? []).toString();
 const keysOf = ({ pairs }: RangeAnswer): string[] => pairs.map(({ key }) => text(key));

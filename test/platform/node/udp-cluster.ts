@@ -1,6 +1,6 @@
 /** The fake cluster of the client's tests behind real sockets on 127.0.0.1. */
 import { createSocket, type Socket } from "node:dgram";
-import { CLUSTER_HIGH, CLUSTER_LOW, FakeCluster } from "../../core/client/fake-cluster";
+import { CLUSTER_HIGH, CLUSTER_LOW, FakeCluster } from "../../core/client/fake-cluster.ts";
 
 export const CLUSTER_ID = CLUSTER_HIGH.toString(16).padStart(8, "0") + CLUSTER_LOW.toString(16).padStart(8, "0");
 

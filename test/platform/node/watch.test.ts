@@ -1,9 +1,9 @@
 /** Watches of the client for Node.js, at members in this process. */
 import assert from "node:assert/strict";
-import { COMPACTED, DONE } from "../../../core/reasons";
-import { BalsaClient, type Revision, WatchFailure } from "../../../platform/node/client/client";
-import { withPrefix } from "../../../platform/node/client/data";
-import { CLUSTER_ID, HostCluster } from "../../host/cli/host-cluster";
+import { COMPACTED, DONE } from "../../../core/reasons.ts";
+import { BalsaClient, type Revision, WatchFailure } from "../../../platform/node/client/client.ts";
+import { withPrefix } from "../../../platform/node/client/data.ts";
+import { CLUSTER_ID, HostCluster } from "../../host/cli/host-cluster.ts";
 
 const text = (bytes: Uint8Array): string => Buffer.from(bytes).toString();
 

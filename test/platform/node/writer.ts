@@ -1,7 +1,7 @@
 /** A process that appends to a journal file as fast as it can, and prints each index once it is durable. */
 import { writeSync } from "node:fs";
-import { NodeFlash } from "../../../platform/node/drivers/flash";
-import { append, entry, opened, writeSnapshot } from "../../core/journal/model";
+import { NodeFlash } from "../../../platform/node/drivers/flash.ts";
+import { append, entry, opened, writeSnapshot } from "../../core/journal/model.ts";
 
 const flash = new NodeFlash(process.argv[2], { size: 64 * 1024, sectorSize: 1024 });
 const journal = opened(flash);

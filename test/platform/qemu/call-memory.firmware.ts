@@ -1,15 +1,15 @@
 /** Makes calls, and reports the memory in use. The last two bytes of the flash are an outage's minutes and the script. */
-import { Cluster } from "../../../application/cluster";
-import { add, pulseCounter, Queue, update } from "../../../application/recipes/all";
-import { ClusterError } from "../../../application/runtime/errors";
-import { PROFILE_A } from "../../../core/limits";
-import { Replica } from "../../../core/replica/replica";
+import { Cluster } from "../../../application/cluster.ts";
+import { add, pulseCounter, Queue, update } from "../../../application/recipes/all.ts";
+import { ClusterError } from "../../../application/runtime/errors.ts";
+import { PROFILE_A } from "../../../core/limits.ts";
+import { Replica } from "../../../core/replica/replica.ts";
 import pump from "../../../examples/pump/main.js";
-import { MemberCluster } from "../../../firmware/application/cluster";
-import { state } from "../../../firmware/emulated/chip/stand-ins";
+import { MemberCluster } from "../../../firmware/application/cluster.ts";
+import { state } from "../../../firmware/emulated/chip/stand-ins.ts";
 import { exit, flashRead, flashSetTimes, flashSize, print, setTurn, stopWatchdog } from "../../../platform/qemu/board";
-import { CLUSTER, run } from "../../../scripts/measure/esp32/budget.firmware";
-import { report } from "../../../scripts/measure/firmware/footprint.firmware";
+import { CLUSTER, run } from "../../../scripts/measure/esp32/budget.firmware.ts";
+import { report } from "../../../scripts/measure/firmware/footprint.firmware.ts";
 
 const STEP_MS = 20;
 

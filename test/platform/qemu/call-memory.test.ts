@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { buildBoard } from "../../../host/build/emulated/build";
-import { KEYED_MEMORY } from "../../../host/build/toolchain/memory";
-import { ROOT } from "../../../host/paths";
-import { runOnBoard, standIns } from "../../../scripts/measure/esp32/budget";
-import { imageOf, namesOf, PUMPS } from "../../../scripts/measure/esp32/pump";
-import { describeXs } from "../../xs-tools";
+import { buildBoard } from "../../../host/build/emulated/build.ts";
+import { KEYED_MEMORY } from "../../../host/build/toolchain/memory.ts";
+import { ROOT } from "../../../host/paths.ts";
+import { runOnBoard, standIns } from "../../../scripts/measure/esp32/budget.ts";
+import { imageOf, namesOf, PUMPS } from "../../../scripts/measure/esp32/pump.ts";
+import { describeXs } from "../../xs-tools.ts";
 
 /** A chip's pools are fixed, so a higher peak could end a program. Each bound is below the need of release 0.3.0. */
 const PEAKS = {

@@ -1,8 +1,8 @@
 /** The board as a measuring instrument: it counts instructions, and every run gives the same numbers. */
 import assert from "node:assert/strict";
-import { buildBoard } from "../../../host/build/emulated/build";
-import { EmulatedBoard } from "../../../host/build/emulated/emulator";
-import { describeXs } from "../../xs-tools";
+import { buildBoard } from "../../../host/build/emulated/build.ts";
+import { EmulatedBoard } from "../../../host/build/emulated/emulator.ts";
+import { describeXs } from "../../xs-tools.ts";
 
 const SOON_MS = 60_000;
 

@@ -3,12 +3,12 @@ import assert from "node:assert/strict";
 import { closeSync, ftruncateSync, mkdtempSync, openSync, readSync, rmSync, writeSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { buildBoard } from "../../../host/build/emulated/build";
-import { EmulatedBoard } from "../../../host/build/emulated/emulator";
-import { BOARD_MEMORY, POOLS_BYTES_MAX, SLOT_BYTES } from "../../../host/build/toolchain/memory";
-import { describeXs } from "../../xs-tools";
-import { Peer } from "./peer";
-import { ECHO, ERASE, EXIT, FREEZE, HANG, MEASURE, OVERFLOW, RAISE, READ, RECURSE, THROW } from "./probe";
+import { buildBoard } from "../../../host/build/emulated/build.ts";
+import { EmulatedBoard } from "../../../host/build/emulated/emulator.ts";
+import { BOARD_MEMORY, POOLS_BYTES_MAX, SLOT_BYTES } from "../../../host/build/toolchain/memory.ts";
+import { describeXs } from "../../xs-tools.ts";
+import { Peer } from "./peer.ts";
+import { ECHO, ERASE, EXIT, FREEZE, HANG, MEASURE, OVERFLOW, RAISE, READ, RECURSE, THROW } from "./probe.ts";
 
 const FLASH_BYTES = 16 * 1024 * 1024;
 const PARTITION_BYTES = 1024 * 1024;

@@ -21,9 +21,9 @@ import {
 	STACK_PEAK,
 	setTurn,
 } from "../../../platform/qemu/board";
-import { BoardFlash } from "../../../platform/qemu/flash";
-import { BoardNetwork } from "../../../platform/qemu/network";
-import { ECHO, ERASE, EXIT, FREEZE, HANG, MEASURE, OVERFLOW, RAISE, READ, RECURSE, THROW } from "./probe";
+import { BoardFlash } from "../../../platform/qemu/flash.ts";
+import { BoardNetwork } from "../../../platform/qemu/network.ts";
+import { ECHO, ERASE, EXIT, FREEZE, HANG, MEASURE, OVERFLOW, RAISE, READ, RECURSE, THROW } from "./probe.ts";
 
 const TABLE = Object.freeze([1, 2, 3]);
 const BUFFER = new Uint8Array(4);

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { RISCV } from "../../../host/build/toolchain/processors";
-import { measureList, measureProblems, measurePump, PUMPS } from "../../../scripts/measure/esp32/pump";
-import { describeRiscv, describeXs } from "../../xs-tools";
+import { RISCV } from "../../../host/build/toolchain/processors.ts";
+import { measureList, measureProblems, measurePump, PUMPS } from "../../../scripts/measure/esp32/pump.ts";
+import { describeRiscv, describeXs } from "../../xs-tools.ts";
 
 describeXs("the pump on XS, with seven members, a key and a full store", () => {
 	for (const program of PUMPS)

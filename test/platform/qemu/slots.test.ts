@@ -1,7 +1,7 @@
 /** Which image the emulated board boots. `boot 1` starts factory image 1, and prints the edition that then runs. */
 import assert from "node:assert/strict";
-import { describeXs } from "../../xs-tools";
-import { cProgram } from "../c-program";
+import { describeXs } from "../../xs-tools.ts";
+import { cProgram } from "../c-program.ts";
 
 describeXs("the two slots of the emulated board", () => {
 	const program = cProgram(["test/platform/qemu/slots-test.c"]);

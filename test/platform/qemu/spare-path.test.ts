@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { measureSparePath } from "../../../scripts/measure/esp32/spare";
-import { describeXs } from "../../xs-tools";
+import { measureSparePath } from "../../../scripts/measure/esp32/spare.ts";
+import { describeXs } from "../../xs-tools.ts";
 
 /** Of 8 KiB, the queues of radio.c take 4,096 bytes, and ESP-NOW itself about 1,500. */
 const XS_BYTES_MAX = 8192 - 4096 - 1536;

@@ -3,10 +3,10 @@ import { execSync } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Command, Option } from "commander";
-import { type Actions, Console } from "../../../firmware/board/serial/console";
-import { program } from "../../../host/cli/main";
-import { PROCESS_INPUT } from "../../../host/terminal/input";
-import { PROCESS_OUTPUT } from "../../../host/terminal/output";
+import { type Actions, Console } from "../../../firmware/board/serial/console.ts";
+import { program } from "../../../host/cli/main.ts";
+import { PROCESS_INPUT } from "../../../host/terminal/input.ts";
+import { PROCESS_OUTPUT } from "../../../host/terminal/output.ts";
 
 const ROOT = join(import.meta.dirname, "../../..");
 

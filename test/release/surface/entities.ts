@@ -1,9 +1,9 @@
 /** What the bridge publishes for an output and a button. */
-import { Leases } from "../../../host/entities/jobs";
-import type { Entity } from "../../../host/entities/model";
-import { Discovery, type Message } from "../../../host/mqtt/discovery";
-import { Publisher } from "../../../host/mqtt/publisher";
-import { Topics } from "../../../host/mqtt/topics";
+import { Leases } from "../../../host/entities/jobs.ts";
+import type { Entity } from "../../../host/entities/model.ts";
+import { Discovery, type Message } from "../../../host/mqtt/discovery.ts";
+import { Publisher } from "../../../host/mqtt/publisher.ts";
+import { Topics } from "../../../host/mqtt/topics.ts";
 
 const ENTITIES: readonly Entity[] = [
 	{ key: "pump/record", name: "Motor", type: "output" },

@@ -3,8 +3,8 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "no
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { API, type Checker, type Symbol as Name, type Project, SymbolFlags } from "typescript/sync";
-import { type Modules, publicModules } from "../../../scripts/build/reference/public-modules";
-import { Shapes, type Way } from "./shapes";
+import { type Modules, publicModules } from "../../../scripts/build/reference/public-modules.ts";
+import { Shapes, type Way } from "./shapes.ts";
 
 const ROOT = join(import.meta.dirname, "../../..");
 

@@ -2,13 +2,13 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { mock } from "node:test";
-import { COMMANDS } from "../../../core/command";
-import { OUTCOME_UNKNOWN } from "../../../core/reasons";
-import { eventName } from "../../../host/admin/events";
-import { main } from "../../../host/cli/main";
-import { failureOf } from "../../../host/terminal/exit";
-import { LATER, typedLines } from "../../core/store/command-samples";
-import { CLUSTER_ID, type HostCluster } from "../../host/cli/host-cluster";
+import { COMMANDS } from "../../../core/command.ts";
+import { OUTCOME_UNKNOWN } from "../../../core/reasons.ts";
+import { eventName } from "../../../host/admin/events.ts";
+import { main } from "../../../host/cli/main.ts";
+import { failureOf } from "../../../host/terminal/exit.ts";
+import { LATER, typedLines } from "../../core/store/command-samples.ts";
+import { CLUSTER_ID, type HostCluster } from "../../host/cli/host-cluster.ts";
 
 /** The files that the commands read. In a command, ./ is their folder. */
 const FILES = {

@@ -1,14 +1,14 @@
 /** What `balsa status` and the bridge say about a member whose program has failed, and that has an alarm and the spare path. */
-import { encodeReport } from "../../../core/text/problem-report";
-import { PROGRAM_CRASHED, PROGRAM_ENDED, PROGRAM_ERROR, PROGRAM_LEFT_OUT } from "../../../core/wire/records";
-import { Health } from "../../../host/entities/health";
-import type { Message } from "../../../host/mqtt/discovery";
-import { Publisher } from "../../../host/mqtt/publisher";
-import { PING, PONG } from "../../../host/mqtt/rival";
-import { Topics } from "../../../host/mqtt/topics";
-import { parseClusterId } from "../../../platform/node/drivers/cluster-id";
-import { CLUSTER_ID, HostCluster } from "../../host/cli/host-cluster";
-import { fieldsOf } from "./outputs";
+import { encodeReport } from "../../../core/text/problem-report.ts";
+import { PROGRAM_CRASHED, PROGRAM_ENDED, PROGRAM_ERROR, PROGRAM_LEFT_OUT } from "../../../core/wire/records.ts";
+import { Health } from "../../../host/entities/health.ts";
+import type { Message } from "../../../host/mqtt/discovery.ts";
+import { Publisher } from "../../../host/mqtt/publisher.ts";
+import { PING, PONG } from "../../../host/mqtt/rival.ts";
+import { Topics } from "../../../host/mqtt/topics.ts";
+import { parseClusterId } from "../../../platform/node/drivers/cluster-id.ts";
+import { CLUSTER_ID, HostCluster } from "../../host/cli/host-cluster.ts";
+import { fieldsOf } from "./outputs.ts";
 
 async function bridgeLines(cluster: HostCluster): Promise<string[]> {
 	const [client, topics] = [await cluster.client(), new Topics("balsa")];

@@ -1,16 +1,16 @@
 /** The lines of the public surface that come from programs that run. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { parseClusterId } from "../../../platform/node/drivers/cluster-id";
-import { readClientFile } from "../../../platform/node/files/secret-file";
-import { PROFILES } from "../../../platform/node/member/profile";
-import { CLUSTER_ID, HostCluster } from "../../host/cli/host-cluster";
-import { chipLines } from "./chips";
-import { commandLines } from "./commands";
-import { entityLines } from "./entities";
-import { outputLines } from "./outputs";
-import { problemLines } from "./problems";
-import { gatewayLines, viewLines } from "./routes";
+import { parseClusterId } from "../../../platform/node/drivers/cluster-id.ts";
+import { readClientFile } from "../../../platform/node/files/secret-file.ts";
+import { PROFILES } from "../../../platform/node/member/profile.ts";
+import { CLUSTER_ID, HostCluster } from "../../host/cli/host-cluster.ts";
+import { chipLines } from "./chips.ts";
+import { commandLines } from "./commands.ts";
+import { entityLines } from "./entities.ts";
+import { outputLines } from "./outputs.ts";
+import { problemLines } from "./problems.ts";
+import { gatewayLines, viewLines } from "./routes.ts";
 
 async function clusterLines(): Promise<string[]> {
 	const secret = { id: 1, bytes: new Uint8Array(32).fill(0xab) };

@@ -3,10 +3,10 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { Client, credentials } from "@grpc/grpc-js";
 import { loadSync, type MethodDefinition } from "@grpc/proto-loader";
-import { Gateway } from "../../../host/gateway/gateway";
-import { ROUTES } from "../../../host/gateway/json/routes";
-import { ViewServer } from "../../../host/page/server/server";
-import type { ClientOptions } from "../../../platform/node/client/client";
+import { Gateway } from "../../../host/gateway/gateway.ts";
+import { ROUTES } from "../../../host/gateway/json/routes.ts";
+import { ViewServer } from "../../../host/page/server/server.ts";
+import type { ClientOptions } from "../../../platform/node/client/client.ts";
 
 const GATEWAY = join(import.meta.dirname, "../../../host/gateway");
 /** `Lock` waits a minute for the lease of an earlier call. The server refuses an unknown method at once. */

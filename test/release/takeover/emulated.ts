@@ -4,10 +4,10 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { statePath } from "../../../host/emulator/state";
-import { ROOT } from "../../../host/paths";
-import { Program } from "../../boards/program";
-import type { Terms } from "./site";
+import { statePath } from "../../../host/emulator/state.ts";
+import { ROOT } from "../../../host/paths.ts";
+import { Program } from "../../boards/program.ts";
+import type { Terms } from "./site.ts";
 
 const SETTLE_MS = 8000;
 
@@ -46,7 +46,7 @@ export async function emulatedTakeovers({ hasOnStop, seconds }: Terms, deaths: n
 	const pump = readFileSync(join(ROOT, "examples/pump/main.js"), "utf8");
 	const options = `{ seconds: ${seconds}${hasOnStop ? ", onStop() {}" : ""} }`;
 	writeFileSync(main, pump.replace('lead("pump")', `lead("pump", ${options})`));
-	const words = ["--import", "tsx", "scripts/start/start.ts", "--folder", folder, "--app", main];
+	const words = ["scripts/start/start.ts", "--folder", folder, "--app", main];
 	const launcher = new Program(process.execPath, words);
 	try {
 		return await killHolders(launcher, folder, deaths);

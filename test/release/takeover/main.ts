@@ -1,10 +1,18 @@
 /** `npm run check -- takeover`. It is in this folder because it runs the previous release beside today's code. */
-import { npmCommand } from "../../../host/terminal/npm-command";
-import { LAST_RELEASE } from "../../stored/releases";
-import { emulatedTakeovers } from "./emulated";
-import { tryExclusion } from "./safety";
-import { badHours, electionMs, type Loss, lossyHours, survivesDeath, survivesSilence, takeoverMs } from "./simulated";
-import { LEASES, medianAndWorst, nameOf, type Terms } from "./site";
+import { npmCommand } from "../../../host/terminal/npm-command.ts";
+import { LAST_RELEASE } from "../../stored/releases.ts";
+import { emulatedTakeovers } from "./emulated.ts";
+import { tryExclusion } from "./safety.ts";
+import {
+	badHours,
+	electionMs,
+	type Loss,
+	lossyHours,
+	survivesDeath,
+	survivesSilence,
+	takeoverMs,
+} from "./simulated.ts";
+import { LEASES, medianAndWorst, nameOf, type Terms } from "./site.ts";
 
 const options = npmCommand(
 	"check -- takeover",

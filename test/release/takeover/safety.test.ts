@@ -1,6 +1,6 @@
-import { LAST_RELEASE } from "../../stored/releases";
-import { inHistory, todaysSeed } from "../builds";
-import { tryExclusion } from "./safety";
+import { LAST_RELEASE } from "../../stored/releases.ts";
+import { inHistory, todaysSeed } from "../builds.ts";
+import { tryExclusion } from "./safety.ts";
 
 describe("jobs with each kind of lease", () =>
 	inHistory([LAST_RELEASE], () => {

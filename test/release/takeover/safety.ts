@@ -3,15 +3,15 @@
  * twice: while only some are updated, and after all are. Each clock errs as much as it may, and answers come late and twice.
  */
 import assert from "node:assert/strict";
-import { DRIFT_PER_MILLE } from "../../../core/configuration";
-import { BASE_LEVEL } from "../../../core/level";
-import { NO_CALL } from "../../../core/raft/data/proposals";
-import type { Board } from "../../../host/exports/testing";
-import { Random } from "../../../sim/random";
-import { LAST_RELEASE, type Release } from "../../stored/releases";
-import { MixedBoards } from "../mixed-boards";
-import type { Kit } from "../site";
-import { LEASES, leads, nameOf, optionsOf, type Terms } from "./site";
+import { DRIFT_PER_MILLE } from "../../../core/configuration.ts";
+import { BASE_LEVEL } from "../../../core/level.ts";
+import { NO_CALL } from "../../../core/raft/data/proposals.ts";
+import type { Board } from "../../../host/exports/testing.ts";
+import { Random } from "../../../sim/random.ts";
+import { LAST_RELEASE, type Release } from "../../stored/releases.ts";
+import { MixedBoards } from "../mixed-boards.ts";
+import type { Kit } from "../site.ts";
+import { LEASES, leads, nameOf, optionsOf, type Terms } from "./site.ts";
 
 /** Every fourth seed begins here, where the previous release makes no lease exact, and today's code does. */
 const LOW_LEVEL = 3;

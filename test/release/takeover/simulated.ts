@@ -1,10 +1,10 @@
 /** How soon a job moves on simulated boards, and how often it stops without need. */
-import type { Board, Boards } from "../../../host/exports/testing";
-import { addressNumber } from "../../../platform/node/drivers/network";
-import { Random } from "../../../sim/random";
-import type { Release } from "../../stored/releases";
-import { startBoards } from "../site";
-import { leads, optionsOf, type Terms } from "./site";
+import type { Board, Boards } from "../../../host/exports/testing.ts";
+import { addressNumber } from "../../../platform/node/drivers/network.ts";
+import { Random } from "../../../sim/random.ts";
+import type { Release } from "../../stored/releases.ts";
+import { startBoards } from "../site.ts";
+import { leads, optionsOf, type Terms } from "./site.ts";
 
 const SETTLE_MS = 5000;
 const PIN = 5;

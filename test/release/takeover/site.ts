@@ -1,8 +1,8 @@
 /** What the parts of `npm run check -- takeover` share. */
-import type { LeadOptions } from "../../../application/job/campaign";
-import { LEADER } from "../../../core/raft/data/role";
-import type { Board } from "../../../host/exports/testing";
-import type { Release } from "../../stored/releases";
+import type { LeadOptions } from "../../../application/job/campaign.ts";
+import { LEADER } from "../../../core/raft/data/role.ts";
+import type { Board } from "../../../host/exports/testing.ts";
+import type { Release } from "../../stored/releases.ts";
 
 /** A job has one output. Without `onStop`, it has the small margin. */
 export interface Terms {

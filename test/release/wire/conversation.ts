@@ -1,35 +1,41 @@
 /** A client asks a lone member for each operation, in memory. Time stands still, so each byte is the same in each run. */
 import assert from "node:assert/strict";
-import { jobReport } from "../../../application/member/job-report";
-import { writeIntegers } from "../../../core/bytes";
-import { change, members, membersOfAny } from "../../../core/client/administration";
-import { Client } from "../../../core/client/client";
-import { keepAlive, leases, timeToLive } from "../../../core/client/leases";
-import { BOARD_CLIENT_LIMITS } from "../../../core/client/limits";
-import * as node from "../../../core/client/node-calls";
-import { compact, deleteRange, grant, revoke, transact } from "../../../core/client/store-calls";
-import { TransactionBuilder } from "../../../core/client/transaction-builder";
-import { Watch } from "../../../core/client/watch";
-import { COMMANDS } from "../../../core/command";
-import { Configuration, ROLE_LEARNER, ROLE_VOTER } from "../../../core/configuration";
-import { PROFILE_M } from "../../../core/limits";
-import { EQUAL, LESS, TARGET_VALUE, TARGET_VERSION } from "../../../core/program";
-import { LEADER } from "../../../core/raft/data/role";
-import { COUNT_ONLY, KEYS_ONLY } from "../../../core/range-flags";
-import { DONE, FORBIDDEN, reasonName } from "../../../core/reasons";
-import { Replica } from "../../../core/replica/replica";
-import { encodeReport } from "../../../core/text/problem-report";
-import { WITH_BEFORE } from "../../../core/watch-flags";
-import * as wire from "../../../core/wire/client-messages";
-import { ConfigurationCodec } from "../../../core/wire/configuration";
-import { CLIENT_ID, RECEIVER_AT } from "../../../core/wire/frame";
-import { PROGRAM_ENDED, RECORD_JOBS, RECORD_PROBLEMS, RECORD_PROGRAM, RING_WRITES } from "../../../core/wire/records";
-import * as time from "../../../core/wire/time";
-import { checkedLine } from "../../../firmware/board/serial/checked-line";
-import { formattedImage, ImageFlash } from "../../../platform/node/member/image";
-import { PROFILES } from "../../../platform/node/member/profile";
-import { Driver } from "../../core/secure/sealed-ends";
-import { argumentsOf, LATER, ruleOf, sampleOf } from "../../core/store/command-samples";
+import { jobReport } from "../../../application/member/job-report.ts";
+import { writeIntegers } from "../../../core/bytes.ts";
+import { change, members, membersOfAny } from "../../../core/client/administration.ts";
+import { Client } from "../../../core/client/client.ts";
+import { keepAlive, leases, timeToLive } from "../../../core/client/leases.ts";
+import { BOARD_CLIENT_LIMITS } from "../../../core/client/limits.ts";
+import * as node from "../../../core/client/node-calls.ts";
+import { compact, deleteRange, grant, revoke, transact } from "../../../core/client/store-calls.ts";
+import { TransactionBuilder } from "../../../core/client/transaction-builder.ts";
+import { Watch } from "../../../core/client/watch.ts";
+import { COMMANDS } from "../../../core/command.ts";
+import { Configuration, ROLE_LEARNER, ROLE_VOTER } from "../../../core/configuration.ts";
+import { PROFILE_M } from "../../../core/limits.ts";
+import { EQUAL, LESS, TARGET_VALUE, TARGET_VERSION } from "../../../core/program.ts";
+import { LEADER } from "../../../core/raft/data/role.ts";
+import { COUNT_ONLY, KEYS_ONLY } from "../../../core/range-flags.ts";
+import { DONE, FORBIDDEN, reasonName } from "../../../core/reasons.ts";
+import { Replica } from "../../../core/replica/replica.ts";
+import { encodeReport } from "../../../core/text/problem-report.ts";
+import { WITH_BEFORE } from "../../../core/watch-flags.ts";
+import * as wire from "../../../core/wire/client-messages.ts";
+import { ConfigurationCodec } from "../../../core/wire/configuration.ts";
+import { CLIENT_ID, RECEIVER_AT } from "../../../core/wire/frame.ts";
+import {
+	PROGRAM_ENDED,
+	RECORD_JOBS,
+	RECORD_PROBLEMS,
+	RECORD_PROGRAM,
+	RING_WRITES,
+} from "../../../core/wire/records.ts";
+import * as time from "../../../core/wire/time.ts";
+import { checkedLine } from "../../../firmware/board/serial/checked-line.ts";
+import { formattedImage, ImageFlash } from "../../../platform/node/member/image.ts";
+import { PROFILES } from "../../../platform/node/member/profile.ts";
+import { Driver } from "../../core/secure/sealed-ends.ts";
+import { argumentsOf, LATER, ruleOf, sampleOf } from "../../core/store/command-samples.ts";
 
 const IDENTITY = { clusterHigh: 0x01234567, clusterLow: 0x89abcdef, id: 1, incarnation: 1 };
 const ADDRESS = 0x0a4d0001;

@@ -1,9 +1,9 @@
 /** Each kind of sealed frame. Keys and random bits are fixed, so each byte is the same in each run. */
 import assert from "node:assert/strict";
-import { ClientSeal, WANTS_AGAIN } from "../../../core/secure/client-seal";
-import { clientKey } from "../../../core/secure/keys";
-import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
-import { CLUSTER_HIGH, CLUSTER_LOW, End, exchange, KEY_ID, plain, SECRET } from "../../core/secure/sealed-ends";
+import { ClientSeal, WANTS_AGAIN } from "../../../core/secure/client-seal.ts";
+import { clientKey } from "../../../core/secure/keys.ts";
+import { NODE_CIPHER } from "../../../platform/node/drivers/cipher.ts";
+import { CLUSTER_HIGH, CLUSTER_LOW, End, exchange, KEY_ID, plain, SECRET } from "../../core/secure/sealed-ends.ts";
 
 const CLIENT_ADDRESS = 50;
 const QUESTION = "what is the colour of the door?";

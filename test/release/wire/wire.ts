@@ -1,15 +1,15 @@
 /** The wire of today's code as lines. test/core/wire/vectors.txt has each kind of message; this has what they carry. */
-import { Configuration, ROLE_VOTER } from "../../../core/configuration";
-import { PROFILE_F, PROFILE_L, PROFILE_M, PROFILE_S } from "../../../core/limits";
-import { firstFingerprint } from "../../../core/replica/format";
-import { sharedFingerprint } from "../../../core/state-machine";
-import { Store } from "../../../core/store/store";
-import * as problems from "../../../core/wire/problems";
-import * as records from "../../../core/wire/records";
-import { PEER_NAMES } from "../../../core/wire/status";
-import { STATUS_NAMES } from "../../../platform/node/client/status-columns";
-import { conversationLines, RECORDED_LEVEL } from "./conversation";
-import { sealedLines } from "./sealed";
+import { Configuration, ROLE_VOTER } from "../../../core/configuration.ts";
+import { PROFILE_F, PROFILE_L, PROFILE_M, PROFILE_S } from "../../../core/limits.ts";
+import { firstFingerprint } from "../../../core/replica/format.ts";
+import { sharedFingerprint } from "../../../core/state-machine.ts";
+import { Store } from "../../../core/store/store.ts";
+import * as problems from "../../../core/wire/problems.ts";
+import * as records from "../../../core/wire/records.ts";
+import { PEER_NAMES } from "../../../core/wire/status.ts";
+import { STATUS_NAMES } from "../../../platform/node/client/status-columns.ts";
+import { conversationLines, RECORDED_LEVEL } from "./conversation.ts";
+import { sealedLines } from "./sealed.ts";
 
 /** The tag of each frame between members depends on these. */
 function fingerprintLines(): string[] {

@@ -1,9 +1,9 @@
 /** Checks of the boards' console output. */
 import assert from "node:assert/strict";
-import { EVENT_LEADER, EVENT_SNAPSHOT_INSTALLED } from "../../../core/events";
-import { ConsoleTrace } from "../../../firmware/shared/events";
-import { Unmet } from "../../../host/emulator/expect";
-import { Consoles } from "../../../scripts/harness/boards/consoles";
+import { EVENT_LEADER, EVENT_SNAPSHOT_INSTALLED } from "../../../core/events.ts";
+import { ConsoleTrace } from "../../../firmware/shared/events.ts";
+import { Unmet } from "../../../host/emulator/expect.ts";
+import { Consoles } from "../../../scripts/harness/boards/consoles.ts";
 
 function heard(...events: [number, number, number][]): Consoles {
 	const consoles = new Consoles();

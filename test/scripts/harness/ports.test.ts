@@ -5,8 +5,8 @@ import { once } from "node:events";
 import { createServer } from "node:net";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { ROOT } from "../../../host/paths";
-import { freePort, freePorts } from "../../../scripts/harness/ports";
+import { ROOT } from "../../../host/paths.ts";
+import { freePort, freePorts } from "../../../scripts/harness/ports.ts";
 
 describe("a free port of a test", () => {
 	it("is none that the system gives to another socket while its server is down", async () => {
@@ -18,7 +18,7 @@ describe("a free port of a test", () => {
 		const script = `Math.random = () => ${(port - 20_000 + 0.5) / 6000};
 			const { freePort } = await import(${JSON.stringify(join(ROOT, "scripts/harness/ports.ts"))});
 			process.stdout.write(String(await freePort()));`;
-		const words = ["--import", "tsx", "--input-type=module", "--eval", script];
+		const words = ["--input-type=module", "--eval", script];
 		const { stdout } = await promisify(execFile)(process.execPath, words, { cwd: ROOT });
 		assert.match(stdout, /^\d+$/);
 		assert.notEqual(Number(stdout), port);

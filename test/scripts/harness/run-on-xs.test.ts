@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
-import { BUILD, ROOT } from "../../../host/paths";
-import { runOnXs } from "../../../scripts/harness/run-on-xs";
-import { describeXs } from "../../xs-tools";
+import { BUILD, ROOT } from "../../../host/paths.ts";
+import { runOnXs } from "../../../scripts/harness/run-on-xs.ts";
+import { describeXs } from "../../xs-tools.ts";
 
 describeXs("tests inside XS", () => {
 	let folder: string;

@@ -1,7 +1,7 @@
 /** The check of a key's value must find lost writes and writes that were applied twice. */
 import assert from "node:assert/strict";
-import { DONE, KEY_NOT_FOUND } from "../../../core/reasons";
-import { compare, type KeyRecord } from "../../../scripts/harness/boards/writer";
+import { DONE, KEY_NOT_FOUND } from "../../../core/reasons.ts";
+import { compare, type KeyRecord } from "../../../scripts/harness/boards/writer.ts";
 
 const record = (acknowledged: number, last: string, ...unknown: string[]): KeyRecord => ({
 	acknowledged,

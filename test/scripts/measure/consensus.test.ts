@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { ConsensusCluster } from "../../../sim/bench/consensus";
-import { PAYLOAD_BYTES } from "../../../sim/bench/run";
+import { ConsensusCluster } from "../../../sim/bench/consensus.ts";
+import { PAYLOAD_BYTES } from "../../../sim/bench/run.ts";
 
 /** More than a node has room for without compaction. */
 const ENTRIES = 3200;

@@ -4,16 +4,16 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { ROOT } from "../../../host/paths";
-import { duration, HOUR_MS } from "../../../host/testing/faults/duration";
-import { dueOf, NAMES, openOf } from "../../../scripts/verify/long/choice";
-import { each, inWords, readCovered, readersOf } from "../../../scripts/verify/long/covered";
-import { DATA, readResults, record } from "../../../scripts/verify/long/record";
-import { minutesOf, runChecks } from "../../../scripts/verify/long/run";
-import { LARGE_ROWS, type LongCheck, ROWS, UNLISTED } from "../../../scripts/verify/long/table";
-import { sumLines } from "../../../scripts/verify/sim/print";
-import { NO_SUMS } from "../../../scripts/verify/sim/totals";
-import { page, rowsOf } from "../../docs/references";
+import { ROOT } from "../../../host/paths.ts";
+import { duration, HOUR_MS } from "../../../host/testing/faults/duration.ts";
+import { dueOf, NAMES, openOf } from "../../../scripts/verify/long/choice.ts";
+import { each, inWords, readCovered, readersOf } from "../../../scripts/verify/long/covered.ts";
+import { DATA, readResults, record } from "../../../scripts/verify/long/record.ts";
+import { minutesOf, runChecks } from "../../../scripts/verify/long/run.ts";
+import { LARGE_ROWS, type LongCheck, ROWS, UNLISTED } from "../../../scripts/verify/long/table.ts";
+import { sumLines } from "../../../scripts/verify/sim/print.ts";
+import { NO_SUMS } from "../../../scripts/verify/sim/totals.ts";
+import { page, rowsOf } from "../../docs/references.ts";
 
 const RELEASED_NAMES = `site site-comparison pumps pumps-sick pumps-failing takeover cold-room fuse router router-faults
 	bugs moddable releases adoptions sim sim-hints sim-engines sim-coverage sim-clocks explore mutants fuzz power-cuts

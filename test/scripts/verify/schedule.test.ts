@@ -2,11 +2,11 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
-import { BUILD, ROOT } from "../../../host/paths";
-import { files, outOfTurn, TURNS, wholeInQuick } from "../../../scripts/verify/test/files";
-import { runSteps, stepsOf } from "../../../scripts/verify/test/schedule";
-import { allPhases, COVERED, type Phase, QUICK, type Step } from "../../../scripts/verify/test/steps";
-import { Scratch } from "../../stored/golden";
+import { BUILD, ROOT } from "../../../host/paths.ts";
+import { files, outOfTurn, TURNS, wholeInQuick } from "../../../scripts/verify/test/files.ts";
+import { runSteps, stepsOf } from "../../../scripts/verify/test/schedule.ts";
+import { allPhases, COVERED, type Phase, QUICK, type Step } from "../../../scripts/verify/test/steps.ts";
+import { Scratch } from "../../stored/golden.ts";
 
 const step = (name: string, line: string): Step => ({ name, title: "", command: ["sh", "-c", line] });
 
@@ -47,7 +47,7 @@ describe("the steps of npm test", () => {
 			file,
 			`before(function () { this.timeout(1); return ${slowly}; }); it("a", () => ${slowly}).timeout(1);`,
 		);
-		const words = ["--import", "tsx", "scripts/verify/test/bundled.ts", relative(ROOT, file)];
+		const words = ["scripts/verify/test/bundled.ts", relative(ROOT, file)];
 		const { stdout } = spawnSync(process.execPath, words, { cwd: ROOT, encoding: "utf8" });
 		rmSync(folder, { recursive: true });
 		assert.match(stdout, /1 passing.*\s*$/);

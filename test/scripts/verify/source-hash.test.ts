@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { firstSeedOf, sourceHash } from "../../../scripts/verify/source-hash";
+import { firstSeedOf, sourceHash } from "../../../scripts/verify/source-hash.ts";
 
 const SOURCE = { "host/a.ts": "a", "examples/pump/main.js": "b" };
 

@@ -1,15 +1,15 @@
 /** The exploration within small bounds: it ends, it counts the same states each time, and it can fail. */
 import assert from "node:assert/strict";
-import { Log } from "../../../core/raft/data/log";
-import { Persistence } from "../../../core/raft/data/persistence";
-import { Reads } from "../../../core/raft/data/reads";
-import { LEADER } from "../../../core/raft/data/role";
-import { type Bounds, DEFAULT_BOUNDS } from "../../../sim/explore/bounds";
-import { Exploration, explore } from "../../../sim/explore/explore";
-import { HUNT_BOUNDS, Hunt } from "../../../sim/explore/hunt";
-import { Model } from "../../../sim/explore/model";
-import { ordersOf } from "../../../sim/explore/renaming";
-import { Symmetry } from "../../../sim/explore/symmetry";
+import { Log } from "../../../core/raft/data/log.ts";
+import { Persistence } from "../../../core/raft/data/persistence.ts";
+import { Reads } from "../../../core/raft/data/reads.ts";
+import { LEADER } from "../../../core/raft/data/role.ts";
+import { type Bounds, DEFAULT_BOUNDS } from "../../../sim/explore/bounds.ts";
+import { Exploration, explore } from "../../../sim/explore/explore.ts";
+import { HUNT_BOUNDS, Hunt } from "../../../sim/explore/hunt.ts";
+import { Model } from "../../../sim/explore/model.ts";
+import { ordersOf } from "../../../sim/explore/renaming.ts";
+import { Symmetry } from "../../../sim/explore/symmetry.ts";
 
 const SMALL: Bounds = { ...DEFAULT_BOUNDS, terms: 1, timeouts: 2, entries: 0, crashes: 1 };
 

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import { Configuration, ROLE_VOTER } from "../../../core/configuration";
-import { PROFILE_S } from "../../../core/limits";
-import { Raft } from "../../../core/raft/raft";
-import { ConfigurationCodec } from "../../../core/wire/configuration";
-import { Fields } from "../../../sim/explore/fields";
+import { Configuration, ROLE_VOTER } from "../../../core/configuration.ts";
+import { PROFILE_S } from "../../../core/limits.ts";
+import { Raft } from "../../../core/raft/raft.ts";
+import { ConfigurationCodec } from "../../../core/wire/configuration.ts";
+import { Fields } from "../../../sim/explore/fields.ts";
 
 class Inner {
 	count = 3;

@@ -1,20 +1,26 @@
 /** Exploration of membership changes: what it reaches, and that it can fail. */
 import assert from "node:assert/strict";
-import { Configuration, ROLE_LEARNER, ROLE_NONE, ROLE_VOTER } from "../../../core/configuration";
-import { ENTRY_CONFIGURATION } from "../../../core/entry";
-import { Voters } from "../../../core/raft/data/quorum";
-import { Random } from "../../../core/raft/data/random";
-import { LEADER } from "../../../core/raft/data/role";
-import { activateConfiguration } from "../../../core/raft/rules/membership";
-import { type Bounds, DEFAULT_BOUNDS, SCOPES, spentOf } from "../../../sim/explore/bounds";
-import { CHOICES } from "../../../sim/explore/choices";
-import { fill, membersIn } from "../../../sim/explore/datagrams";
-import { Exploration, explore } from "../../../sim/explore/explore";
-import { HUNT_BOUNDS, Hunt } from "../../../sim/explore/hunt";
-import { fillConfiguration, isQuorumOf, membersOf, membersOfText, textOfMembers } from "../../../sim/explore/members";
-import { Model } from "../../../sim/explore/model";
-import type { Node } from "../../../sim/explore/node";
-import { Symmetry } from "../../../sim/explore/symmetry";
+import { Configuration, ROLE_LEARNER, ROLE_NONE, ROLE_VOTER } from "../../../core/configuration.ts";
+import { ENTRY_CONFIGURATION } from "../../../core/entry.ts";
+import { Voters } from "../../../core/raft/data/quorum.ts";
+import { Random } from "../../../core/raft/data/random.ts";
+import { LEADER } from "../../../core/raft/data/role.ts";
+import { activateConfiguration } from "../../../core/raft/rules/membership.ts";
+import { type Bounds, DEFAULT_BOUNDS, SCOPES, spentOf } from "../../../sim/explore/bounds.ts";
+import { CHOICES } from "../../../sim/explore/choices.ts";
+import { fill, membersIn } from "../../../sim/explore/datagrams.ts";
+import { Exploration, explore } from "../../../sim/explore/explore.ts";
+import { HUNT_BOUNDS, Hunt } from "../../../sim/explore/hunt.ts";
+import {
+	fillConfiguration,
+	isQuorumOf,
+	membersOf,
+	membersOfText,
+	textOfMembers,
+} from "../../../sim/explore/members.ts";
+import { Model } from "../../../sim/explore/model.ts";
+import type { Node } from "../../../sim/explore/node.ts";
+import { Symmetry } from "../../../sim/explore/symmetry.ts";
 
 const ADD = { members: "vvl", changes: ["vvv"], leader: 0 };
 const REPLACE = { members: "vvl", changes: ["-vv"], leader: 0 };

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
-import { Attempts } from "../../../core/client/attempts";
-import { Session } from "../../../core/client/session";
-import { HIGHEST_LEVEL, OPENINGS_LEVEL } from "../../../core/level";
-import { BUSY, SESSION_LIMIT } from "../../../core/reasons";
-import { Sessions } from "../../../core/store/sessions";
-import { SESSION_SCOPES } from "../../../sim/explore/sessions/scopes";
-import { exploreSessions } from "../../../sim/explore/sessions/search";
+import { Attempts } from "../../../core/client/attempts.ts";
+import { Session } from "../../../core/client/session.ts";
+import { HIGHEST_LEVEL, OPENINGS_LEVEL } from "../../../core/level.ts";
+import { BUSY, SESSION_LIMIT } from "../../../core/reasons.ts";
+import { Sessions } from "../../../core/store/sessions.ts";
+import { SESSION_SCOPES } from "../../../sim/explore/sessions/scopes.ts";
+import { exploreSessions } from "../../../sim/explore/sessions/search.ts";
 
 const SMALLEST = SESSION_SCOPES["sessions"];
 

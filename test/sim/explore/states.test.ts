@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { Numbers, States } from "../../../sim/explore/states";
+import { Numbers, States } from "../../../sim/explore/states.ts";
 
 describe("the table of visited states", () => {
 	it("distinguishes states in every word, and returns them unchanged", () => {

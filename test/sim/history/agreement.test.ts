@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import { compare } from "../../../sim/history/agreement";
-import { toJsonLine } from "../../../sim/history/history";
-import { judge } from "../../../sim/history/linearizability";
-import { randomHistory } from "../../../sim/history/random-history";
-import { Random } from "../../../sim/random";
-import { DIGEST_OF_VERDICTS, digestOfVerdicts } from "../verdicts";
+import { compare } from "../../../sim/history/agreement.ts";
+import { toJsonLine } from "../../../sim/history/history.ts";
+import { judge } from "../../../sim/history/linearizability.ts";
+import { randomHistory } from "../../../sim/history/random-history.ts";
+import { Random } from "../../../sim/random.ts";
+import { DIGEST_OF_VERDICTS, digestOfVerdicts } from "../verdicts.ts";
 
 const HISTORIES = 5000;
 

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import { Call } from "../../../core/client/call";
-import { BUSY, CONFLICT, DONE, OUTCOME_UNKNOWN } from "../../../core/reasons";
-import { History, hexOf, NOTHING } from "../../../sim/history/history";
-import { randomHistory } from "../../../sim/history/random-history";
-import { Random } from "../../../sim/random";
+import { Call } from "../../../core/client/call.ts";
+import { BUSY, CONFLICT, DONE, OUTCOME_UNKNOWN } from "../../../core/reasons.ts";
+import { History, hexOf, NOTHING } from "../../../sim/history/history.ts";
+import { randomHistory } from "../../../sim/history/random-history.ts";
+import { Random } from "../../../sim/random.ts";
 
 describe("sim/history/history", () => {
 	it("orders calls and returns, even within one millisecond", () => {

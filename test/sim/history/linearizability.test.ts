@@ -1,6 +1,6 @@
 /** Histories written by hand: a correct one, and each way in which it could be wrong. */
 import assert from "node:assert/strict";
-import { isLinearizable } from "../../../sim/history/brute-force";
+import { isLinearizable } from "../../../sim/history/brute-force.ts";
 import {
 	type Answer,
 	NOTHING,
@@ -8,8 +8,8 @@ import {
 	type OperationName,
 	type Outcome,
 	type Pair,
-} from "../../../sim/history/history";
-import { judge } from "../../../sim/history/linearizability";
+} from "../../../sim/history/history.ts";
+import { judge } from "../../../sim/history/linearizability.ts";
 
 const A = "61";
 const B = "62";

@@ -1,14 +1,14 @@
 /** The model that creates and checks histories gives the same answers as the store of the core. */
 import assert from "node:assert/strict";
-import { Call } from "../../../core/client/call";
-import { COMPARE_AND_PUT, DELETE, DELETE_RANGE, PUT, TRANSACTION } from "../../../core/command";
-import { PROFILE_S } from "../../../core/limits";
-import { DONE, KEY_NOT_FOUND, reasonName } from "../../../core/reasons";
-import { type Answer, History, type Question } from "../../../sim/history/history";
-import { ModelStore } from "../../../sim/history/model-store";
-import { Random } from "../../../sim/random";
-import { programOf } from "../../../sim/world/client";
-import { encode, Machine, writeRange } from "../../core/store/machine";
+import { Call } from "../../../core/client/call.ts";
+import { COMPARE_AND_PUT, DELETE, DELETE_RANGE, PUT, TRANSACTION } from "../../../core/command.ts";
+import { PROFILE_S } from "../../../core/limits.ts";
+import { DONE, KEY_NOT_FOUND, reasonName } from "../../../core/reasons.ts";
+import { type Answer, History, type Question } from "../../../sim/history/history.ts";
+import { ModelStore } from "../../../sim/history/model-store.ts";
+import { Random } from "../../../sim/random.ts";
+import { programOf } from "../../../sim/world/client.ts";
+import { encode, Machine, writeRange } from "../../core/store/machine.ts";
 
 const KEYS = ["61", "6162", "62", "ff"];
 const CODES = {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import type { Answer, Command, Operation } from "../../../sim/store/commands";
-import { isForBalsaOnly } from "../../../sim/store/differences";
-import { type Dialect, StoreModel } from "../../../sim/store/model";
+import type { Answer, Command, Operation } from "../../../sim/store/commands.ts";
+import { isForBalsaOnly } from "../../../sim/store/differences.ts";
+import { type Dialect, StoreModel } from "../../../sim/store/model.ts";
 
 function put(key: string, value = "x"): Operation & Command {
 	return { kind: "put", key, value, lease: 0 };

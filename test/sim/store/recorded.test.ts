@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
-import type { Answer, Command } from "../../../sim/store/commands";
-import { StoreModel } from "../../../sim/store/model";
+import type { Answer, Command } from "../../../sim/store/commands.ts";
+import { StoreModel } from "../../../sim/store/model.ts";
 
 /** Written by `npm run check -- oracle --record`: a JSON line for each command, with the answer of a real etcd. */
 const LINES = gunzipSync(readFileSync(join(import.meta.dirname, "etcd.jsonl.gz")))

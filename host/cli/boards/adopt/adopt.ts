@@ -3,13 +3,13 @@
  * decision: if one of them is committed, all were prepared, and a later run only commits the rest. If none is, no node has
  * run, and a later run begins again with another cluster id.
  */
-import type { Secret } from "../../../../core/journal/secret";
-import { keyName } from "../../../../firmware/board/key";
-import { clusterIdText, randomClusterId } from "../../../../platform/node/drivers/cluster-id";
-import { ensureSecretFile, readSecretFile } from "../../../../platform/node/files/secret-file";
-import { refused } from "../../../terminal/exit";
-import { hexOf } from "../../../terminal/parse";
-import { BoardLine, type BoardState, type Patience } from "./board-line";
+import type { Secret } from "../../../../core/journal/secret.ts";
+import { keyName } from "../../../../firmware/board/key.ts";
+import { clusterIdText, randomClusterId } from "../../../../platform/node/drivers/cluster-id.ts";
+import { ensureSecretFile, readSecretFile } from "../../../../platform/node/files/secret-file.ts";
+import { refused } from "../../../terminal/exit.ts";
+import { hexOf } from "../../../terminal/parse.ts";
+import { BoardLine, type BoardState, type Patience } from "./board-line.ts";
 
 export interface SetUp extends Patience {
 	/** null if the boards keep the network that they have. */

@@ -1,10 +1,10 @@
 /** Requests to the console of one board (firmware/board/serial/adoption.ts), repeated until the board responds. */
 import { randomBytes } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
-import { checkedLine, checkedWords } from "../../../../firmware/board/serial/checked-line";
-import { LINE_BYTES_MAX } from "../../../../firmware/board/serial/line";
-import { refused } from "../../../terminal/exit";
-import { SerialPort } from "./serial-port";
+import { checkedLine, checkedWords } from "../../../../firmware/board/serial/checked-line.ts";
+import { LINE_BYTES_MAX } from "../../../../firmware/board/serial/line.ts";
+import { refused } from "../../../terminal/exit.ts";
+import { SerialPort } from "./serial-port.ts";
 
 export interface BoardState {
 	/** Of its serial port. */

@@ -3,19 +3,19 @@
  * record of that key, so an interrupted run leaves no key that works and that nobody has.
  */
 import { randomBytes } from "node:crypto";
-import { DONE } from "../../../../core/reasons";
-import { SALT_BYTES } from "../../../../core/replica/kv/users";
-import { keyOfUser } from "../../../../core/secure/keys";
-import { CLIENT, enrolmentText } from "../../../../firmware/application/client/enrolment";
-import { BalsaClient } from "../../../../platform/node/client/client";
-import { NODE_CIPHER } from "../../../../platform/node/drivers/cipher";
-import { clusterIdText } from "../../../../platform/node/drivers/cluster-id";
-import type { ClientSecret } from "../../../../platform/node/files/secret-file";
-import { checkLengths, encode, freeId, keyOf, usersOf } from "../../../admin/user-records";
-import type { Target } from "../../../connect/target";
-import { failureOf, refused } from "../../../terminal/exit";
-import { checkNetworks, joinNetwork, keyWord, type SetUp } from "./adopt";
-import { BoardLine, type BoardState } from "./board-line";
+import { DONE } from "../../../../core/reasons.ts";
+import { SALT_BYTES } from "../../../../core/replica/kv/users.ts";
+import { keyOfUser } from "../../../../core/secure/keys.ts";
+import { CLIENT, enrolmentText } from "../../../../firmware/application/client/enrolment.ts";
+import { BalsaClient } from "../../../../platform/node/client/client.ts";
+import { NODE_CIPHER } from "../../../../platform/node/drivers/cipher.ts";
+import { clusterIdText } from "../../../../platform/node/drivers/cluster-id.ts";
+import type { ClientSecret } from "../../../../platform/node/files/secret-file.ts";
+import { checkLengths, encode, freeId, keyOf, usersOf } from "../../../admin/user-records.ts";
+import type { Target } from "../../../connect/target.ts";
+import { failureOf, refused } from "../../../terminal/exit.ts";
+import { checkNetworks, joinNetwork, keyWord, type SetUp } from "./adopt.ts";
+import { BoardLine, type BoardState } from "./board-line.ts";
 
 export interface NewClient extends SetUp {
 	readonly port: string;

@@ -4,10 +4,10 @@
  */
 import { realpathSync } from "node:fs";
 import { dirname, resolve } from "node:path";
-import { localStatePath } from "../../../connect/target";
-import { type ClusterState, isAlive, type MemberRecord, readState } from "../../../emulator/state";
-import { consolePath } from "../../../emulator/terminal";
-import { usage } from "../../../terminal/exit";
+import { localStatePath } from "../../../connect/target.ts";
+import { type ClusterState, isAlive, type MemberRecord, readState } from "../../../emulator/state.ts";
+import { consolePath } from "../../../emulator/terminal.ts";
+import { usage } from "../../../terminal/exit.ts";
 
 export interface Rehearsal {
 	/** Of the local cluster. */

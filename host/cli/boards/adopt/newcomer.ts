@@ -4,25 +4,25 @@
  *
  *   the board is prepared ──> it is a learner ──> its node starts ──> it votes, perhaps in place of another
  */
-import { isVoting } from "../../../../core/configuration";
-import type { Secret } from "../../../../core/journal/secret";
-import { BalsaClient } from "../../../../platform/node/client/client";
+import { isVoting } from "../../../../core/configuration.ts";
+import type { Secret } from "../../../../core/journal/secret.ts";
+import { BalsaClient } from "../../../../platform/node/client/client.ts";
 import {
 	incarnationName,
 	type MemberRow,
 	type Membership,
 	type Newcomer,
-} from "../../../../platform/node/client/membership";
-import { clusterIdText } from "../../../../platform/node/drivers/cluster-id";
-import { addressNumber } from "../../../../platform/node/drivers/network";
-import { Administration } from "../../../admin/administration";
-import { SWITCH_OFF } from "../../../admin/cautions";
-import { imageNotes } from "../../../admin/image-note";
-import { spareReportOf } from "../../../admin/spare-report";
-import { meetMembers } from "../../../connect/connection";
-import type { Target } from "../../../connect/target";
-import { CommandFailure, refused } from "../../../terminal/exit";
-import type { MemberName } from "../../../terminal/parse";
+} from "../../../../platform/node/client/membership.ts";
+import { clusterIdText } from "../../../../platform/node/drivers/cluster-id.ts";
+import { addressNumber } from "../../../../platform/node/drivers/network.ts";
+import { Administration } from "../../../admin/administration.ts";
+import { SWITCH_OFF } from "../../../admin/cautions.ts";
+import { imageNotes } from "../../../admin/image-note.ts";
+import { spareReportOf } from "../../../admin/spare-report.ts";
+import { meetMembers } from "../../../connect/connection.ts";
+import type { Target } from "../../../connect/target.ts";
+import { CommandFailure, refused } from "../../../terminal/exit.ts";
+import type { MemberName } from "../../../terminal/parse.ts";
 import {
 	checkNetworks,
 	ERASE,
@@ -33,8 +33,8 @@ import {
 	setSparePath,
 	spareOffNote,
 	wantedChannel,
-} from "./adopt";
-import { BoardLine, type BoardState } from "./board-line";
+} from "./adopt.ts";
+import { BoardLine, type BoardState } from "./board-line.ts";
 
 export interface Arrival extends SetUp {
 	readonly port: string;

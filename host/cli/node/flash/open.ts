@@ -1,9 +1,9 @@
 /** Reads the flash file of a member that does not run. */
 import { closeSync, constants, fstatSync } from "node:fs";
-import { readLimited, readUpTo, tooLarge } from "../../../../platform/node/files/limited-file";
-import { openLocked } from "../../../../platform/node/files/locked-file";
-import { Refusal } from "../../../../platform/node/refusal";
-import { refused } from "../../../terminal/exit";
+import { readLimited, readUpTo, tooLarge } from "../../../../platform/node/files/limited-file.ts";
+import { openLocked } from "../../../../platform/node/files/locked-file.ts";
+import { Refusal } from "../../../../platform/node/refusal.ts";
+import { refused } from "../../../terminal/exit.ts";
 
 /** The largest flash chip of an ESP32. */
 const FLASH_BYTES_MAX = 32 * 1024 * 1024;

@@ -2,13 +2,13 @@
  * Describes the image of a flash: its regions, what each one holds, and what a boot would decide. It uses the journal's
  * own readers, and never changes the image.
  */
-import { crc32c } from "../../../../core/bytes";
-import { guessMoves } from "../../../../core/journal/boot/lost-moves";
-import { openJournal } from "../../../../core/journal/boot/open";
-import { HardState, SLOT_BYTES } from "../../../../core/journal/hard-state";
-import { identify } from "../../../../core/journal/identify";
-import { identitySeed } from "../../../../core/journal/identity";
-import type { Journal } from "../../../../core/journal/journal";
+import { crc32c } from "../../../../core/bytes.ts";
+import { guessMoves } from "../../../../core/journal/boot/lost-moves.ts";
+import { openJournal } from "../../../../core/journal/boot/open.ts";
+import { HardState, SLOT_BYTES } from "../../../../core/journal/hard-state.ts";
+import { identify } from "../../../../core/journal/identify.ts";
+import { identitySeed } from "../../../../core/journal/identity.ts";
+import type { Journal } from "../../../../core/journal/journal.ts";
 import {
 	FORMAT_MOVED,
 	FORMAT_VERSION,
@@ -17,8 +17,8 @@ import {
 	recordBytesMax,
 	SECTOR_HEADER_BYTES,
 	TRAILER_BYTES,
-} from "../../../../core/journal/medium/layout";
-import { Medium } from "../../../../core/journal/medium/medium";
+} from "../../../../core/journal/medium/layout.ts";
+import { Medium } from "../../../../core/journal/medium/medium.ts";
 import {
 	isTrailer,
 	offsetSeed,
@@ -29,22 +29,22 @@ import {
 	RECORD_TRUNCATION,
 	RecordHeader,
 	recordBytes,
-} from "../../../../core/journal/medium/record";
-import { SectorHeader, sectorSeed } from "../../../../core/journal/medium/sector";
-import { movesMax } from "../../../../core/journal/slot-moves";
-import { SnapshotSlots } from "../../../../core/journal/snapshot-slots";
-import { isFromAnotherVersion, READY, SNAPSHOT_DAMAGED, statusName } from "../../../../core/journal/status";
-import { NO_COPY, Superblock } from "../../../../core/journal/superblock";
-import { windowErases } from "../../../../core/journal/wear";
-import type { Limits } from "../../../../core/limits";
-import { BUILD } from "../../../../core/raft/data/levels";
-import { judgeJournal } from "../../../../core/replica/snapshot/level-check";
-import { incarnationName } from "../../../../platform/node/client/membership";
-import { clusterIdText } from "../../../../platform/node/drivers/cluster-id";
-import { ImageFlash } from "../../../../platform/node/member/image";
-import { adviceAbout } from "../../../../platform/node/member/later-format";
-import { type TreeReport, treeOf } from "./tree";
-import { type WearReport, wearOf } from "./wear";
+} from "../../../../core/journal/medium/record.ts";
+import { SectorHeader, sectorSeed } from "../../../../core/journal/medium/sector.ts";
+import { movesMax } from "../../../../core/journal/slot-moves.ts";
+import { SnapshotSlots } from "../../../../core/journal/snapshot-slots.ts";
+import { isFromAnotherVersion, READY, SNAPSHOT_DAMAGED, statusName } from "../../../../core/journal/status.ts";
+import { NO_COPY, Superblock } from "../../../../core/journal/superblock.ts";
+import { windowErases } from "../../../../core/journal/wear.ts";
+import type { Limits } from "../../../../core/limits.ts";
+import { BUILD } from "../../../../core/raft/data/levels.ts";
+import { judgeJournal } from "../../../../core/replica/snapshot/level-check.ts";
+import { incarnationName } from "../../../../platform/node/client/membership.ts";
+import { clusterIdText } from "../../../../platform/node/drivers/cluster-id.ts";
+import { ImageFlash } from "../../../../platform/node/member/image.ts";
+import { adviceAbout } from "../../../../platform/node/member/later-format.ts";
+import { type TreeReport, treeOf } from "./tree.ts";
+import { type WearReport, wearOf } from "./wear.ts";
 
 const RECORD_TYPES: { readonly [type: number]: string } = Object.freeze({
 	[RECORD_ENTRIES]: "entries",

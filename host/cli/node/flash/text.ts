@@ -1,7 +1,7 @@
 /** The report of a flash as text for people. */
-import type { FlashContent, FlashReport, RecordReport, SectorReport } from "./report";
-import type { TreeReport } from "./tree";
-import type { WearReport } from "./wear";
+import type { FlashContent, FlashReport, RecordReport, SectorReport } from "./report.ts";
+import type { TreeReport } from "./tree.ts";
+import type { WearReport } from "./wear.ts";
 
 function count(number: number, thing: string): string {
 	return `${number.toLocaleString("en-US")} ${thing}${number === 1 ? "" : "s"}`;

@@ -1,10 +1,10 @@
 /** Describes the LSM tree of a flash, as the snapshot in force names it. Later runs are not durable, so no boot finds them. */
-import type { Journal } from "../../../../core/journal/journal";
-import type { Limits } from "../../../../core/limits";
-import { openRuns } from "../../../../core/lsm/manifest";
-import { RUNS_MAX, SNAPSHOTS } from "../../../../core/lsm/runs";
-import type { Tree } from "../../../../core/lsm/tree";
-import { findTree } from "../../../../core/replica/lsm/replica";
+import type { Journal } from "../../../../core/journal/journal.ts";
+import type { Limits } from "../../../../core/limits.ts";
+import { openRuns } from "../../../../core/lsm/manifest.ts";
+import { RUNS_MAX, SNAPSHOTS } from "../../../../core/lsm/runs.ts";
+import type { Tree } from "../../../../core/lsm/tree.ts";
+import { findTree } from "../../../../core/replica/lsm/replica.ts";
 
 interface RunReport {
 	readonly level: number;

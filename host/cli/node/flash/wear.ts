@@ -1,7 +1,7 @@
 /** Finds the part of a flash that wears first. A flash counts no erases, so they follow from the journal's numbers. */
-import type { HardState } from "../../../../core/journal/hard-state";
-import type { SnapshotSlots } from "../../../../core/journal/snapshot-slots";
-import { ERASES_MAX, hardStateErases, homeErases, movedErases } from "../../../../core/journal/wear";
+import type { HardState } from "../../../../core/journal/hard-state.ts";
+import type { SnapshotSlots } from "../../../../core/journal/snapshot-slots.ts";
+import { ERASES_MAX, hardStateErases, homeErases, movedErases } from "../../../../core/journal/wear.ts";
 
 export interface WearReport {
 	/** "log and snapshots" once the slots move through the log's sectors. */

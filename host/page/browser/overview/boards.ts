@@ -1,8 +1,8 @@
 /** Gives the overview the answers of `balsa view` from the state of any living board (application/page/protocol.ts). */
-import type { LoneState, State } from "../../../../application/page/protocol";
-import type { Outage } from "./lone";
-import { LINK, NO_ANSWER, type Outcome, request } from "./request";
-import { boardsOf, keysOf } from "./state";
+import type { LoneState, State } from "../../../../application/page/protocol.ts";
+import type { Outage } from "./lone.ts";
+import { LINK, NO_ANSWER, type Outcome, request } from "./request.ts";
+import { boardsOf, keysOf } from "./state.ts";
 
 /** A board waits three seconds for a leader, and five more for a change. */
 const STATE_MS = 4000;

@@ -1,11 +1,11 @@
 /** The entities: switches, numbers, choices and readings. A control shows what the boards have stored, not what was tapped. */
 import { useState } from "preact/hooks";
-import { isSensor } from "../../../../application/page/entity";
-import { PRESS } from "../../../../application/recipes/press";
-import type { EntityRow, KeysReply } from "../../../entities/model";
-import { isInTrouble, isUnexpected, readingOf, storedReading, totalsOf } from "./readings";
-import { Receipt, useSaving } from "./saving";
-import { holderName, isMissing, jobProblem, type Site } from "./site";
+import { isSensor } from "../../../../application/page/entity.ts";
+import { PRESS } from "../../../../application/recipes/press.ts";
+import type { EntityRow, KeysReply } from "../../../entities/model.ts";
+import { isInTrouble, isUnexpected, readingOf, storedReading, totalsOf } from "./readings.ts";
+import { Receipt, useSaving } from "./saving.tsx";
+import { holderName, isMissing, jobProblem, type Site } from "./site.ts";
 
 interface Input<Type> {
 	readonly row: EntityRow & { type: Type };

@@ -1,6 +1,6 @@
 /** The last events, the newest first, under a line for each day. Times are in the phone's zone. */
-import { eventsIn, withPowerCuts } from "../../../entities/events";
-import type { BoardRow, KeysReply } from "../../../entities/model";
+import { eventsIn, withPowerCuts } from "../../../entities/events.ts";
+import type { BoardRow, KeysReply } from "../../../entities/model.ts";
 
 function dayOf(utcMs: number | null): string {
 	return utcMs ? new Date(utcMs).toLocaleDateString([], { dateStyle: "full" }) : "Time unknown";

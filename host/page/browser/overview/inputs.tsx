@@ -1,6 +1,6 @@
 /** Sets the inputs of emulated boards, as `balsa node pin` and `balsa node analog` do. */
 import { useState } from "preact/hooks";
-import { order } from "./server";
+import { order } from "./server.ts";
 
 export function Inputs({ ids }: { ids: readonly number[] }) {
 	const [answer, setAnswer] = useState("");

@@ -1,7 +1,7 @@
 /** The keys with their values, and the form that changes one. */
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
-import { type KeyRow, type KeysReply, visible } from "../../../entities/model";
-import { Receipt, type Save, type Saving, useSaving } from "./saving";
+import { type KeyRow, type KeysReply, visible } from "../../../entities/model.ts";
+import { Receipt, type Save, type Saving, useSaving } from "./saving.tsx";
 
 /** More than any profile stores, and less than a request holds. */
 const CHARACTERS_MAX = 1024;

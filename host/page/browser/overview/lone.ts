@@ -1,9 +1,9 @@
 /** Words what boards without a majority know by themselves. */
-import type { LoneState } from "../../../../application/page/protocol";
-import { type BoardRow, visible } from "../../../entities/model";
-import { named, type Site, silentBoards } from "./site";
-import { problemOf } from "./state";
-import { type Summary, withAlarms } from "./summary";
+import type { LoneState } from "../../../../application/page/protocol.ts";
+import { type BoardRow, visible } from "../../../entities/model.ts";
+import { named, type Site, silentBoards } from "./site.ts";
+import { problemOf } from "./state.ts";
+import { type Summary, withAlarms } from "./summary.ts";
 
 /** The outcome of asking all boards, when none has a majority. */
 export interface Outage {

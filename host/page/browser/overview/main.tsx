@@ -1,18 +1,18 @@
 /** The overview: whether all is well, the controls, and the health of the boards. The raw keys are one step away. */
 import { type ComponentChildren, render } from "preact";
-import { THE_SITE } from "../../../../core/wire/problems";
-import { type BoardsReply, type KeysReply, visible } from "../../../entities/model";
-import { Control } from "./controls";
-import { Events } from "./events";
-import { Inputs } from "./inputs";
-import { Keys } from "./keys";
-import { loneSite, loneSummary, loneWork, type Outage } from "./lone";
-import { isInTrouble } from "./readings";
-import { TOKEN } from "./request";
-import { Receipt, useSaving } from "./saving";
-import { BOARDS, KEYS, outage } from "./server";
-import { holderName, isHeard, jobProblem, problemsOf, type Site, siteOf, UNKNOWN_SITE } from "./site";
-import { ALSO_MAX, ASKING, detailOf, type Summary, stateOf, summaryOf, withAlarms } from "./summary";
+import { THE_SITE } from "../../../../core/wire/problems.ts";
+import { type BoardsReply, type KeysReply, visible } from "../../../entities/model.ts";
+import { Control } from "./controls.tsx";
+import { Events } from "./events.tsx";
+import { Inputs } from "./inputs.tsx";
+import { Keys } from "./keys.tsx";
+import { loneSite, loneSummary, loneWork, type Outage } from "./lone.ts";
+import { isInTrouble } from "./readings.ts";
+import { TOKEN } from "./request.ts";
+import { Receipt, useSaving } from "./saving.tsx";
+import { BOARDS, KEYS, outage } from "./server.ts";
+import { holderName, isHeard, jobProblem, problemsOf, type Site, siteOf, UNKNOWN_SITE } from "./site.ts";
+import { ALSO_MAX, ASKING, detailOf, type Summary, stateOf, summaryOf, withAlarms } from "./summary.ts";
 
 const DRAW_MS = 250;
 const MARKS = {

@@ -1,9 +1,9 @@
 /** Words the value of an entity, and tells whether it means trouble. */
 
-import { expectedInstead, isSensor, recordedJob } from "../../../../application/page/entity";
-import { outputReading, recordOf } from "../../../../application/record/value";
-import { type EntityRow, type KeysReply, visible } from "../../../entities/model";
-import { isHeard, type Site } from "./site";
+import { expectedInstead, isSensor, recordedJob } from "../../../../application/page/entity.ts";
+import { outputReading, recordOf } from "../../../../application/record/value.ts";
+import { type EntityRow, type KeysReply, visible } from "../../../entities/model.ts";
+import { isHeard, type Site } from "./site.ts";
 
 type Meaning = readonly [on: string, off: string, trouble?: "on" | "off"];
 

@@ -1,7 +1,7 @@
 /** Sends a change, and shows what has become of it. */
 import { useEffect, useRef, useState } from "preact/hooks";
-import type { KeysReply } from "../../../entities/model";
-import { KEYS, order } from "./server";
+import type { KeysReply } from "../../../entities/model.ts";
+import { KEYS, order } from "./server.ts";
 
 const SAVED_MS = 5000;
 

@@ -1,7 +1,7 @@
 /** The overview's questions and orders, to `balsa view` or to the boards themselves. */
-import { type BoardsReply, KEYS_FRESH_MS, type KeysReply } from "../../../entities/model";
-import { Boards } from "./boards";
-import { type Outcome, request } from "./request";
+import { type BoardsReply, KEYS_FRESH_MS, type KeysReply } from "../../../entities/model.ts";
+import { Boards } from "./boards.ts";
+import { type Outcome, request } from "./request.ts";
 
 const POLL_MS = 1000;
 /** The shortest pause between an answer and the next question. */

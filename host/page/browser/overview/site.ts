@@ -1,6 +1,6 @@
 /** What the page knows of the boards at one moment. Nothing counts as working without recent word of it. */
-import { type Problem, THE_SITE } from "../../../../core/wire/problems";
-import { type BoardRow, type BoardsReply, visible } from "../../../entities/model";
+import { type Problem, THE_SITE } from "../../../../core/wire/problems.ts";
+import { type BoardRow, type BoardsReply, visible } from "../../../entities/model.ts";
 
 /** Word of a board counts for so long. With the pause between two drawings, that is less than six seconds. */
 const WORD_MS = 5700;

@@ -1,8 +1,8 @@
 /** Turns a board's state (application/page/protocol.ts) into the answers that `balsa view` gives. */
-import { recordedJob } from "../../../../application/page/entity";
-import type { State } from "../../../../application/page/protocol";
-import type { Problem } from "../../../../core/wire/problems";
-import type { BoardsReply, KeysReply } from "../../../entities/model";
+import { recordedJob } from "../../../../application/page/entity.ts";
+import type { State } from "../../../../application/page/protocol.ts";
+import type { Problem } from "../../../../core/wire/problems.ts";
+import type { BoardsReply, KeysReply } from "../../../entities/model.ts";
 
 /** What `State.waitedMs` promises. */
 const RECENT_MS = 3000;

@@ -1,8 +1,8 @@
 /** Says in everyday words whether all is well, and what has stopped if not. */
-import { phraseOf, WORDS, type Words } from "../../../../application/alerts/problem-words";
-import { type Problem, THE_SITE } from "../../../../core/wire/problems";
-import { isProgramFailure, type KeysReply, visible } from "../../../entities/model";
-import { isBlind, isInTrouble, isUnexpected, storedReading } from "./readings";
+import { phraseOf, WORDS, type Words } from "../../../../application/alerts/problem-words.ts";
+import { type Problem, THE_SITE } from "../../../../core/wire/problems.ts";
+import { isProgramFailure, type KeysReply, visible } from "../../../entities/model.ts";
+import { isBlind, isInTrouble, isUnexpected, storedReading } from "./readings.ts";
 import {
 	boardsWith,
 	isMissing,
@@ -13,7 +13,7 @@ import {
 	problemsOf,
 	type Site,
 	silentBoards,
-} from "./site";
+} from "./site.ts";
 
 export interface Summary {
 	readonly tone: "well" | "warning" | "alarm" | "unknown";

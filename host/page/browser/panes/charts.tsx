@@ -1,8 +1,8 @@
 /** Strip charts of the last ten seconds. */
 import { useMemo } from "preact/hooks";
-import type { Props } from "../player";
-import type { Timeline } from "../timeline";
-import { count } from "../words";
+import type { Props } from "../player.ts";
+import type { Timeline } from "../timeline.ts";
+import { count } from "../words.ts";
 
 const BARS = 50;
 const BAR_MS = 200;

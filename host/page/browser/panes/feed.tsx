@@ -1,8 +1,8 @@
 /** The events in words, the newest first. As a log, it lets a screen reader say each new line. */
 import { useMemo } from "preact/hooks";
-import type { EventOf } from "../../../../sim/stream/stream";
-import type { Player, Props } from "../player";
-import { seconds } from "../words";
+import type { EventOf } from "../../../../sim/stream/stream.ts";
+import type { Player, Props } from "../player.ts";
+import { seconds } from "../words.ts";
 
 const LINES = 30;
 /** Details for experts stand in brackets at the end of a sentence. */

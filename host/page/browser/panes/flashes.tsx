@@ -1,8 +1,8 @@
 /** A map of each node's flash: its sectors, the stronger in colour the more often they were erased. */
 import { useMemo } from "preact/hooks";
-import type { FlashView } from "../../../../sim/stream/stream";
-import type { Props } from "../player";
-import { CROSS, circle, Legend, POINTER, SQUARE } from "./legend";
+import type { FlashView } from "../../../../sim/stream/stream.ts";
+import type { Props } from "../player.ts";
+import { CROSS, circle, Legend, POINTER, SQUARE } from "./legend.tsx";
 
 const [LEFT, WIDTH, GAP, TOP, ROW] = [18, 370, 6, 16, 22];
 const SHADES = 5;

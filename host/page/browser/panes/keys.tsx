@@ -1,9 +1,9 @@
 /** The keys as the last leader had them, with their leases and locks. */
 import { Fragment } from "preact";
-import { isSharing, spelledLease, WAITER_BYTES } from "../../../../core/client/keys";
-import type { KeyView } from "../../../../sim/stream/stream";
-import type { Props } from "../player";
-import { count, seconds, short } from "../words";
+import { isSharing, spelledLease, WAITER_BYTES } from "../../../../core/client/keys.ts";
+import type { KeyView } from "../../../../sim/stream/stream.ts";
+import type { Props } from "../player.ts";
+import { count, seconds, short } from "../words.ts";
 
 /** @returns the name of the lock for which a key waits, and whether it shares that lock */
 function waiterOf(key: string): { name?: string; shares?: boolean } {

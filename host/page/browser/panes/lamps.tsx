@@ -1,8 +1,8 @@
 /** The invariants, each with the number of checks behind it. A lamp without a check is not green. */
-import { LAMPS, type Lamp } from "../../../../sim/stream/stream";
-import type { Player, Props } from "../player";
-import { count } from "../words";
-import { CROSS } from "./legend";
+import { LAMPS, type Lamp } from "../../../../sim/stream/stream.ts";
+import type { Player, Props } from "../player.ts";
+import { count } from "../words.ts";
+import { CROSS } from "./legend.tsx";
 
 const ICONS = { holds: "M-4 0l3 3 5-6", broken: CROSS, unknown: "M-4 0h8" };
 

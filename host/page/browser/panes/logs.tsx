@@ -1,9 +1,9 @@
 /** One lane for each log, aligned by index. An entry shows its term, as a number and as a colour. */
 import { useMemo } from "preact/hooks";
-import type { NodeView } from "../../../../sim/stream/stream";
-import type { Props } from "../player";
-import { short } from "../words";
-import { Legend, POINTER, SQUARE } from "./legend";
+import type { NodeView } from "../../../../sim/stream/stream.ts";
+import type { Props } from "../player.ts";
+import { short } from "../words.ts";
+import { Legend, POINTER, SQUARE } from "./legend.tsx";
 
 const NARROW = matchMedia("(max-width: 640px)");
 const [LEFT, TOP, CELL, LANE] = [22, 18, 30, 33];

@@ -1,7 +1,7 @@
 /** The faults that a person can cause, and the node that they strike. */
-import { PALETTE, type PaletteFault } from "../../../../sim/options/palette";
-import { linkText, PLAYGROUND } from "../../../../sim/stream/link";
-import type { Props } from "../player";
+import { PALETTE, type PaletteFault } from "../../../../sim/options/palette.ts";
+import { linkText, PLAYGROUND } from "../../../../sim/stream/link.ts";
+import type { Props } from "../player.ts";
 
 export function Palette({ player }: Props) {
 	const { chosen, mayStrike, source, timeline } = player;

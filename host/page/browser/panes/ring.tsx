@@ -1,8 +1,8 @@
 /** The nodes in a ring, the clients in its middle, and the datagrams between them. */
-import type { DatagramKind, EventOf, NodeView } from "../../../../sim/stream/stream";
-import type { Player, Props } from "../player";
-import { short } from "../words";
-import { CROSS, circle, Legend, type Mark, POINTER, SQUARE } from "./legend";
+import type { DatagramKind, EventOf, NodeView } from "../../../../sim/stream/stream.ts";
+import type { Player, Props } from "../player.ts";
+import { short } from "../words.ts";
+import { CROSS, circle, Legend, type Mark, POINTER, SQUARE } from "./legend.tsx";
 
 type Point = readonly [x: number, y: number];
 

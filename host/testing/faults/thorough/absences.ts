@@ -1,12 +1,12 @@
 /** Keeps one member dead, or all but one. Each such outage has a run of its own, so that their harm does not add up. */
-import { HOUR_MS } from "../duration";
-import { powerCut, strike } from "../kinds";
-import type { Outcome } from "../run";
-import { RECOVERY_MS, type Stage } from "../stage";
-import { endure } from "./endure";
-import { type RuleTrial, tryRule } from "./rule-trial";
-import type { Survey } from "./survey";
-import { firstFailure, type Trials } from "./trial";
+import { HOUR_MS } from "../duration.ts";
+import { powerCut, strike } from "../kinds.ts";
+import type { Outcome } from "../run.ts";
+import { RECOVERY_MS, type Stage } from "../stage.ts";
+import { endure } from "./endure.ts";
+import { type RuleTrial, tryRule } from "./rule-trial.ts";
+import type { Survey } from "./survey.ts";
+import { firstFailure, type Trials } from "./trial.ts";
 
 /** The time that the runs of one kind may spend on reaching the busiest moment. The others strike soon after the start. */
 const APPROACHES_MS = 2 * HOUR_MS;

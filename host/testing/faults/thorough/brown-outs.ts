@@ -1,9 +1,9 @@
 /** Lets a board brown out whenever one of its outputs goes on, as it does if a motor's start pulls its supply down. */
-import { RESETS } from "../../../../core/text/resets";
-import type { Outcome } from "../run";
-import { type Impairment, tryImpairment } from "./impairment";
-import type { Start, Survey } from "./survey";
-import { firstFailure, type Trials } from "./trial";
+import { RESETS } from "../../../../core/text/resets.ts";
+import type { Outcome } from "../run.ts";
+import { type Impairment, tryImpairment } from "./impairment.ts";
+import type { Start, Survey } from "./survey.ts";
+import { firstFailure, type Trials } from "./trial.ts";
 
 const BOARDS_PER_PIN = 3;
 /** Boots are slow to simulate. */

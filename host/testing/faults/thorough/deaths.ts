@@ -1,10 +1,10 @@
 /** Keeps each member dead until the goal is due, so that a test fails if only one board can do some of the work. */
-import type { Board } from "../../board";
-import { powerCut, strike } from "../kinds";
-import { type Outcome, run } from "../run";
-import { RECOVERY_MS, type Stage } from "../stage";
-import { PATIENCE } from "../tour";
-import { judged, quiet, type Trials } from "./trial";
+import type { Board } from "../../board.ts";
+import { powerCut, strike } from "../kinds.ts";
+import { type Outcome, run } from "../run.ts";
+import { RECOVERY_MS, type Stage } from "../stage.ts";
+import { PATIENCE } from "../tour.ts";
+import { judged, quiet, type Trials } from "./trial.ts";
 
 /** A program may give each of its jobs a new name. */
 const DEATHS_PER_BOARD = 4;

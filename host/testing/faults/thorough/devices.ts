@@ -1,9 +1,9 @@
 /** Lets each simulated device fail. The rule is not judged, because no program can control a machine that it cannot see. */
-import { isExpected } from "../../boards";
-import { type Outcome, type RunOptions, run } from "../run";
-import type { Stage } from "../stage";
-import { FailingDevice, type Target } from "./failing-device";
-import { cycleMsOf, failedWithout, firstFailure, quiet, reasonOf, type Trials, unjudged } from "./trial";
+import { isExpected } from "../../boards.ts";
+import { type Outcome, type RunOptions, run } from "../run.ts";
+import type { Stage } from "../stage.ts";
+import { FailingDevice, type Target } from "./failing-device.ts";
+import { cycleMsOf, failedWithout, firstFailure, quiet, reasonOf, type Trials, unjudged } from "./trial.ts";
 
 /** For a device that the first run has not used. */
 const GAP_MS = 60_000;

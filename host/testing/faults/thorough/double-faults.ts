@@ -1,10 +1,10 @@
 /** Lets a device fail on one board while another board is dead. */
-import { powerCut } from "../kinds";
-import type { Outcome } from "../run";
-import { approach } from "./absences";
-import { busiestOf, type Impairment, tryImpairment } from "./impairment";
-import type { Survey } from "./survey";
-import { firstFailure, type Trials } from "./trial";
+import { powerCut } from "../kinds.ts";
+import type { Outcome } from "../run.ts";
+import { approach } from "./absences.ts";
+import { busiestOf, type Impairment, tryImpairment } from "./impairment.ts";
+import type { Survey } from "./survey.ts";
+import { firstFailure, type Trials } from "./trial.ts";
 
 interface DoubleFault {
 	readonly device: string;

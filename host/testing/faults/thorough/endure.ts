@@ -2,10 +2,10 @@
  * Decides how long a long fault lasts. A pressure vessel bridges a minute and a cold room an hour, so the fault goes on
  * until the test's model has settled: no number in `boards.notes` leaves the range that it has covered under the fault.
  */
-import { Board } from "../../board";
-import { HOUR_MS } from "../duration";
-import type { Stage } from "../stage";
-import { cycleMsOf } from "./trial";
+import { Board } from "../../board.ts";
+import { HOUR_MS } from "../duration.ts";
+import type { Stage } from "../stage.ts";
+import { cycleMsOf } from "./trial.ts";
 
 /** The numbers must stay in their ranges for a cycle of the outputs, within these two bounds. */
 export const LONG_MS_MIN = 300_000;

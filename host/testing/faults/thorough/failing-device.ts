@@ -1,14 +1,14 @@
 /** One run in which a device fails in each way. After each fault, the program must come back to its work. */
-import type { Board } from "../../board";
-import type { Rule } from "../../boards";
-import { ask } from "../../conditions";
-import { isSerial, LATE_MS, type OnDevice } from "../../loose-wiring";
-import { currentPlace } from "../../usage/places";
-import { duration, HOUR_MS } from "../duration";
-import type { Sequel } from "../run";
-import { RECOVERY_MS, type Stage } from "../stage";
-import { PATIENCE } from "../tour";
-import { GAPS, STUCK_MS, watch } from "./trial";
+import type { Board } from "../../board.ts";
+import type { Rule } from "../../boards.ts";
+import { ask } from "../../conditions.ts";
+import { isSerial, LATE_MS, type OnDevice } from "../../loose-wiring.ts";
+import { currentPlace } from "../../usage/places.ts";
+import { duration, HOUR_MS } from "../duration.ts";
+import type { Sequel } from "../run.ts";
+import { RECOVERY_MS, type Stage } from "../stage.ts";
+import { PATIENCE } from "../tour.ts";
+import { GAPS, STUCK_MS, watch } from "./trial.ts";
 
 type Failure = NonNullable<ReturnType<OnDevice>>;
 

@@ -1,13 +1,13 @@
 /** One run that fails the write at one place of the program, and then watches whether the program recovers. */
-import type { Random } from "../../../../sim/random";
-import type { Board } from "../../board";
-import type { Place } from "../../usage/places";
-import { HOUR_MS } from "../duration";
-import { TAKEOVER } from "../kinds";
-import type { Sequel } from "../run";
-import type { Stage } from "../stage";
-import { type Loss, loseCalls } from "./losses";
-import { hasten, ROUND_MS } from "./trial";
+import type { Random } from "../../../../sim/random.ts";
+import type { Board } from "../../board.ts";
+import type { Place } from "../../usage/places.ts";
+import { HOUR_MS } from "../duration.ts";
+import { TAKEOVER } from "../kinds.ts";
+import type { Sequel } from "../run.ts";
+import type { Stage } from "../stage.ts";
+import { type Loss, loseCalls } from "./losses.ts";
+import { hasten, ROUND_MS } from "./trial.ts";
 
 /** `atEnd` may count on a workload that has run for about as long as the ordinary faults take. */
 export const WATCH_MS_MIN = 60_000;

@@ -1,10 +1,10 @@
 /** Lets a board hang with an output on, until its watchdog restarts it. A plain pin stays on until then. */
-import { RESET_TASK_WATCHDOG } from "../../../../core/text/resets";
-import type { Outcome, RunOptions } from "../run";
-import type { Stage } from "../stage";
-import { tryRule } from "./rule-trial";
-import type { Stint, Survey } from "./survey";
-import { firstFailure, type Trials, WATCHDOG_MS } from "./trial";
+import { RESET_TASK_WATCHDOG } from "../../../../core/text/resets.ts";
+import type { Outcome, RunOptions } from "../run.ts";
+import type { Stage } from "../stage.ts";
+import { tryRule } from "./rule-trial.ts";
+import type { Stint, Survey } from "./survey.ts";
+import { firstFailure, type Trials, WATCHDOG_MS } from "./trial.ts";
 
 const ADVICE =
 	"a plain pin or a PWM output keeps its level while its program hangs, unless its job has an onStop. An output of a job goes off within the lease (docs/application.md#outputs-of-a-job). If that does no harm, let the rule leave out a board while its isHanging is true";

@@ -2,12 +2,12 @@
  * A run in which the hardware of some boards is faulty for a long time. The best that a program can do about it is to
  * leave the work to the others. So a broken rule counts only if the rule holds while those boards do nothing at all.
  */
-import type { Board } from "../../board";
-import { kindOfFailure, type Outcome } from "../run";
-import type { Stage } from "../stage";
-import { endure, LONG_MS_MIN } from "./endure";
-import { runTrial, tryRule } from "./rule-trial";
-import { quiet, reasonOf, type Trials, unjudged } from "./trial";
+import type { Board } from "../../board.ts";
+import { kindOfFailure, type Outcome } from "../run.ts";
+import type { Stage } from "../stage.ts";
+import { endure, LONG_MS_MIN } from "./endure.ts";
+import { runTrial, tryRule } from "./rule-trial.ts";
+import { quiet, reasonOf, type Trials, unjudged } from "./trial.ts";
 
 export interface Impairment {
 	readonly kind: NonNullable<Board["impairment"]>;

@@ -1,11 +1,11 @@
 /** Lets digital inputs bounce, and sends each analog input to either end of its range, as a broken or shorted wire does. */
-import { Board } from "../../board";
-import { type Outcome, run } from "../run";
-import type { Stage } from "../stage";
-import { approach } from "./absences";
-import { busiestOf, type Impairment, impair, tryImpairment } from "./impairment";
-import type { Analog, Survey } from "./survey";
-import { cycleMsOf, firstFailure, judged, quiet, type Trials } from "./trial";
+import { Board } from "../../board.ts";
+import { type Outcome, run } from "../run.ts";
+import type { Stage } from "../stage.ts";
+import { approach } from "./absences.ts";
+import { busiestOf, type Impairment, impair, tryImpairment } from "./impairment.ts";
+import type { Analog, Survey } from "./survey.ts";
+import { cycleMsOf, firstFailure, judged, quiet, type Trials } from "./trial.ts";
 
 const BOUNCE_MS = 20;
 /** Enough for a workload to press each button a few times. */

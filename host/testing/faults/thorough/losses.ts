@@ -2,12 +2,12 @@
  * Loses the calls of a board's program, while its leases go on. A fault of the whole link would move the board's job, and
  * the next holder would hide what the failed call has done to this board.
  */
-import type { Request } from "../../../../application/access/call-queue";
-import type { Runtime } from "../../../../application/runtime/runtime";
-import type { Call } from "../../../../core/client/call";
-import { GRANT } from "../../../../core/command";
-import { NO_LEADER, OUTCOME_UNKNOWN } from "../../../../core/reasons";
-import { OPERATION_WRITE } from "../../../../core/wire/client-messages";
+import type { Request } from "../../../../application/access/call-queue.ts";
+import type { Runtime } from "../../../../application/runtime/runtime.ts";
+import type { Call } from "../../../../core/client/call.ts";
+import { GRANT } from "../../../../core/command.ts";
+import { NO_LEADER, OUTCOME_UNKNOWN } from "../../../../core/reasons.ts";
+import { OPERATION_WRITE } from "../../../../core/wire/client-messages.ts";
 
 /** After a lost request nothing is written. After a lost answer the write is applied, and its call fails all the same. */
 export type Loss = "request" | "answer";

@@ -1,10 +1,10 @@
 /** A run with one fault under which the test's rule must hold. Warnings and `atEnd` do not count in it. */
-import { NoCluster } from "../../board";
-import type { Rule } from "../../boards";
-import { quoting } from "../../conditions";
-import { type Outcome, type RunOptions, run } from "../run";
-import type { Stage } from "../stage";
-import { judged, quiet, type Trial, type Trials, unjudged } from "./trial";
+import { NoCluster } from "../../board.ts";
+import type { Rule } from "../../boards.ts";
+import { quoting } from "../../conditions.ts";
+import { type Outcome, type RunOptions, run } from "../run.ts";
+import type { Stage } from "../stage.ts";
+import { judged, quiet, type Trial, type Trials, unjudged } from "./trial.ts";
 
 export interface RuleTrial extends Pick<Trial, "advice" | "fault"> {
 	play(stage: Stage): Promise<void>;

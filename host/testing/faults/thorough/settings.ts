@@ -4,15 +4,15 @@
  */
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
-import type { Entity } from "../../../../application/page/entity";
-import { shortened } from "../../observed";
-import { DAY_MS } from "../duration";
-import { type Outcome, run } from "../run";
-import { pending } from "../slow";
-import { messageOf, type Stage } from "../stage";
-import { PATIENCE } from "../tour";
-import { hasten, ROUND_MS, reasonOf, type Trials, unjudged, watch } from "./trial";
-import { entitiesIn, type Setting, settingsOf } from "./values";
+import type { Entity } from "../../../../application/page/entity.ts";
+import { shortened } from "../../observed.ts";
+import { DAY_MS } from "../duration.ts";
+import { type Outcome, run } from "../run.ts";
+import { pending } from "../slow.ts";
+import { messageOf, type Stage } from "../stage.ts";
+import { PATIENCE } from "../tour.ts";
+import { hasten, ROUND_MS, reasonOf, type Trials, unjudged, watch } from "./trial.ts";
+import { entitiesIn, type Setting, settingsOf } from "./values.ts";
 
 const DWELL_MS_MIN = 60_000;
 /** One timer may set the next. */

@@ -2,11 +2,11 @@
  * Watches a run without faults, to learn when the outputs are on and what the inputs do. Runs are deterministic, so
  * further runs can then strike at an exact moment, such as the end of a dose that comes only once.
  */
-import { Board } from "../../board";
-import type { Outcome } from "../run";
-import type { Stage } from "../stage";
-import { runTrial } from "./rule-trial";
-import { cycleMsOf, quiet, type Trials } from "./trial";
+import { Board } from "../../board.ts";
+import type { Outcome } from "../run.ts";
+import type { Stage } from "../stage.ts";
+import { runTrial } from "./rule-trial.ts";
+import { cycleMsOf, quiet, type Trials } from "./trial.ts";
 
 /** Boards that take turns have each had one by then. */
 const SURVEY_MS_MIN = 300_000;

@@ -1,16 +1,16 @@
 /** The further runs of a thorough test. */
-import type { Outcome } from "../run";
-import { tryLongDeaths, trySurvivors } from "./absences";
-import { tryBrownOuts } from "./brown-outs";
-import { tryDeaths } from "./deaths";
-import { tryDevices } from "./devices";
-import { tryDoubleFaults } from "./double-faults";
-import { tryHangs } from "./hangs";
-import { tryInputs } from "./inputs";
-import { trySettings } from "./settings";
-import { survey } from "./survey";
-import { failedWithout, type Trials } from "./trial";
-import { Writes } from "./writes";
+import type { Outcome } from "../run.ts";
+import { tryLongDeaths, trySurvivors } from "./absences.ts";
+import { tryBrownOuts } from "./brown-outs.ts";
+import { tryDeaths } from "./deaths.ts";
+import { tryDevices } from "./devices.ts";
+import { tryDoubleFaults } from "./double-faults.ts";
+import { tryHangs } from "./hangs.ts";
+import { tryInputs } from "./inputs.ts";
+import { trySettings } from "./settings.ts";
+import { survey } from "./survey.ts";
+import { failedWithout, type Trials } from "./trial.ts";
+import { Writes } from "./writes.ts";
 
 export class Thorough {
 	readonly #trials: Trials;

@@ -1,9 +1,9 @@
 /** What the further runs of a thorough test share. */
-import type { Programs } from "../../boards";
-import type { FaultReport } from "../report";
-import { isBroken, needlessNote, type Outcome, type RunOptions } from "../run";
-import { messageOf, type Stage } from "../stage";
-import { PATIENCE } from "../tour";
+import type { Programs } from "../../boards.ts";
+import type { FaultReport } from "../report.ts";
+import { isBroken, needlessNote, type Outcome, type RunOptions } from "../run.ts";
+import { messageOf, type Stage } from "../stage.ts";
+import { PATIENCE } from "../tour.ts";
 
 /** Each timer that is not slow fires within this time. */
 export const ROUND_MS = 11_000;

@@ -1,9 +1,9 @@
 /** Chooses the values of a program's entities that a thorough test tries. */
 
-import { type Entity, isSensor, namesBoards } from "../../../../application/page/entity";
-import { PRESS } from "../../../../application/recipes/press";
-import { entityOf } from "../../../entities/entities";
-import { readText } from "../../../system/text-file";
+import { type Entity, isSensor, namesBoards } from "../../../../application/page/entity.ts";
+import { PRESS } from "../../../../application/recipes/press.ts";
+import { entityOf } from "../../../entities/entities.ts";
+import { readText } from "../../../system/text-file.ts";
 
 const COMBINATIONS_MAX = 30;
 

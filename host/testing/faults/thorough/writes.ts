@@ -2,11 +2,11 @@
  * Fails a write at each place that a run has reached. Runs are deterministic, so repeating one leads to the place again,
  * however late that is and whichever fault it takes.
  */
-import { duration } from "../duration";
-import type { Fault } from "../kinds";
-import { type Outcome, run } from "../run";
-import { FailingWrite, type Target, WATCH_MS_MIN, writeAt } from "./failing-write";
-import { GAPS, hasten, judged, quiet, ROUND_MS, STUCK_MS, type Trials, unjudged } from "./trial";
+import { duration } from "../duration.ts";
+import type { Fault } from "../kinds.ts";
+import { type Outcome, run } from "../run.ts";
+import { FailingWrite, type Target, WATCH_MS_MIN, writeAt } from "./failing-write.ts";
+import { GAPS, hasten, judged, quiet, ROUND_MS, STUCK_MS, type Trials, unjudged } from "./trial.ts";
 
 /** Enough for an hourly timer that counts to a day. */
 const HASTENED_ROUNDS = 32;

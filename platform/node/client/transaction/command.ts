@@ -1,6 +1,6 @@
 /** Transactions as plain values. */
-import { transact as begin } from "../../../../core/client/store-calls";
-import { TransactionBuilder } from "../../../../core/client/transaction-builder";
+import { transact as begin } from "../../../../core/client/store-calls.ts";
+import { TransactionBuilder } from "../../../../core/client/transaction-builder.ts";
 import {
 	EQUAL,
 	GREATER,
@@ -12,13 +12,13 @@ import {
 	TARGET_MOD_REVISION,
 	TARGET_VALUE,
 	TARGET_VERSION,
-} from "../../../../core/program";
-import { DONE } from "../../../../core/reasons";
-import { checkType, wholeOf } from "../../arguments";
-import { type Answer, badRequest, type RangeAnswer, refusal } from "../answers";
-import { type Connection, LIMITS } from "../connection";
-import { bytesOf, type Data, NO_END } from "../data";
-import { checkedRange, type RangeOptions } from "../range";
+} from "../../../../core/program.ts";
+import { DONE } from "../../../../core/reasons.ts";
+import { checkType, wholeOf } from "../../arguments.ts";
+import { type Answer, badRequest, type RangeAnswer, refusal } from "../answers.ts";
+import { type Connection, LIMITS } from "../connection.ts";
+import { bytesOf, type Data, NO_END } from "../data.ts";
+import { checkedRange, type RangeOptions } from "../range.ts";
 
 const TARGETS = Object.freeze({
 	version: TARGET_VERSION,

@@ -1,13 +1,13 @@
 /** Tasks that read and then write, as one transaction without a lock (core/client/optimistic.ts). */
-import { Optimistic, SERIALIZABLE, SNAPSHOT_ISOLATION } from "../../../../core/client/optimistic";
-import { TransactionBuilder } from "../../../../core/client/transaction-builder";
-import { COMPACTED, CONFLICT, DONE, KEY_NOT_FOUND } from "../../../../core/reasons";
-import { checkType, wholeOf } from "../../arguments";
-import { type Answer, type Pair, refusal } from "../answers";
-import { type Connection, LIMITS } from "../connection";
-import { bytesOf, type Data, nextKey } from "../data";
-import { readRange } from "../range";
-import { commit } from "./command";
+import { Optimistic, SERIALIZABLE, SNAPSHOT_ISOLATION } from "../../../../core/client/optimistic.ts";
+import { TransactionBuilder } from "../../../../core/client/transaction-builder.ts";
+import { COMPACTED, CONFLICT, DONE, KEY_NOT_FOUND } from "../../../../core/reasons.ts";
+import { checkType, wholeOf } from "../../arguments.ts";
+import { type Answer, type Pair, refusal } from "../answers.ts";
+import { type Connection, LIMITS } from "../connection.ts";
+import { bytesOf, type Data, nextKey } from "../data.ts";
+import { readRange } from "../range.ts";
+import { commit } from "./command.ts";
 
 const ATTEMPTS_MAX = 10;
 

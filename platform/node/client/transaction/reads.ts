@@ -5,12 +5,12 @@
  * After the command, other writes may push that past out of the history, or the cluster may stop answering. So it is
  * read first, and the command applies only if it is still the same.
  */
-import { COMPACTED, CONFLICT, DONE, REQUEST_TOO_LARGE, TOO_MANY_OPERATIONS } from "../../../../core/reasons";
-import { EMPTY_ANSWER, type Pair, type RangeAnswer, refusal } from "../answers";
-import type { Connection } from "../connection";
-import { type RangeOptions, readRange } from "../range";
-import { built, type Comparison, commit, type Operation, type TransactionAnswer } from "./command";
-import { contains, isOneKey, isSame, overlapOf, type Span, spanOf } from "./spans";
+import { COMPACTED, CONFLICT, DONE, REQUEST_TOO_LARGE, TOO_MANY_OPERATIONS } from "../../../../core/reasons.ts";
+import { EMPTY_ANSWER, type Pair, type RangeAnswer, refusal } from "../answers.ts";
+import type { Connection } from "../connection.ts";
+import { type RangeOptions, readRange } from "../range.ts";
+import { built, type Comparison, commit, type Operation, type TransactionAnswer } from "./command.ts";
+import { contains, isOneKey, isSame, overlapOf, type Span, spanOf } from "./spans.ts";
 
 /** The history of each profile holds what so many keys were before. */
 const FEW_KEYS = 4;

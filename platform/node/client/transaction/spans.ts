@@ -1,6 +1,6 @@
 /** Ranges of keys, in one form for a key and for a range. */
-import { bytesOf, NO_END, nextKey } from "../data";
-import type { Keys } from "./command";
+import { bytesOf, NO_END, nextKey } from "../data.ts";
+import type { Keys } from "./command.ts";
 
 /** The keys from `from` up to `to`, exclusive. An empty `to` means that there is no end. */
 export interface Span {

@@ -1,10 +1,10 @@
 /** Measures the machine stack of the ESP32's whole firmware on RV32IMC, with a user's callbacks on top. */
 import { join } from "node:path";
-import { buildBoard } from "../../../../host/build/emulated/build";
-import { RISCV } from "../../../../host/build/toolchain/processors";
-import { QEMU } from "../../../../host/paths";
-import { profileNamed } from "../../../../platform/node/member/profile";
-import { NO_UPDATES, runOnBoard, standIns } from "../budget";
+import { buildBoard } from "../../../../host/build/emulated/build.ts";
+import { RISCV } from "../../../../host/build/toolchain/processors.ts";
+import { QEMU } from "../../../../host/paths.ts";
+import { profileNamed } from "../../../../platform/node/member/profile.ts";
+import { NO_UPDATES, runOnBoard, standIns } from "../budget.ts";
 
 /** As in peers.ts. */
 const MEMBERS = 3;

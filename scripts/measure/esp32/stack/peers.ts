@@ -1,14 +1,19 @@
 /** The other two members of the measured board's cluster, and the natives that connect the board to them. */
-import type { Limits } from "../../../../core/limits";
-import type { Flash, Network } from "../../../../core/ports";
-import { formatNode } from "../../../../core/replica/format";
-import { LsmReplica } from "../../../../core/replica/lsm/replica";
-import { DEFAULT_PORT, initialConfiguration, parseAddress, parseIdentity } from "../../../../firmware/board/identity";
-import { parseKey } from "../../../../firmware/board/key";
-import { native as loneNative, state } from "../../../../firmware/emulated/chip/stand-ins";
-import { NATIVE_CIPHER } from "../../../../platform/native/cipher";
+import type { Limits } from "../../../../core/limits.ts";
+import type { Flash, Network } from "../../../../core/ports.ts";
+import { formatNode } from "../../../../core/replica/format.ts";
+import { LsmReplica } from "../../../../core/replica/lsm/replica.ts";
+import {
+	DEFAULT_PORT,
+	initialConfiguration,
+	parseAddress,
+	parseIdentity,
+} from "../../../../firmware/board/identity.ts";
+import { parseKey } from "../../../../firmware/board/key.ts";
+import { native as loneNative, state } from "../../../../firmware/emulated/chip/stand-ins.ts";
+import { NATIVE_CIPHER } from "../../../../platform/native/cipher.ts";
 import { flashErase, flashProgram, flashRead, flashSize, random32 } from "../../../../platform/qemu/board";
-import { CLUSTER, KEY, membersText } from "../budget.firmware";
+import { CLUSTER, KEY, membersText } from "../budget.firmware.ts";
 
 export const MEMBERS = 3;
 

@@ -1,7 +1,7 @@
 /** A user's program, whose callbacks do what takes much machine stack in an ordinary application. */
 
-import type { Cluster } from "../../../../application/cluster";
-import type { Leadership } from "../../../../application/job/campaign";
+import type { Cluster } from "../../../../application/cluster.ts";
+import type { Leadership } from "../../../../application/job/campaign.ts";
 
 /** Reads the store, parses and writes JSON of three levels from within a callback of an array, and puts. */
 function work(cluster: Cluster, event: string): void {

@@ -3,22 +3,22 @@
  * each stage. The size of the flash chooses the profile.
  */
 
-import { Cluster } from "../../../../application/cluster";
-import type { Leadership } from "../../../../application/job/campaign";
-import { Command, DELETE_RANGE, PUT, REGISTER } from "../../../../core/command";
-import { PROFILE_A, PROFILE_F, PROFILE_F_PARTITION_BYTES } from "../../../../core/limits";
-import { NO_CALL } from "../../../../core/raft/data/proposals";
-import { LsmReplica } from "../../../../core/replica/lsm/replica";
-import type { Member } from "../../../../core/replica/member";
-import type { Replica } from "../../../../core/replica/replica";
-import { ApplicationBoard } from "../../../../firmware/application/board";
-import { bytesOf } from "../../../../firmware/board/text";
-import { state } from "../../../../firmware/emulated/chip/stand-ins";
+import { Cluster } from "../../../../application/cluster.ts";
+import type { Leadership } from "../../../../application/job/campaign.ts";
+import { Command, DELETE_RANGE, PUT, REGISTER } from "../../../../core/command.ts";
+import { PROFILE_A, PROFILE_F, PROFILE_F_PARTITION_BYTES } from "../../../../core/limits.ts";
+import { NO_CALL } from "../../../../core/raft/data/proposals.ts";
+import { LsmReplica } from "../../../../core/replica/lsm/replica.ts";
+import type { Member } from "../../../../core/replica/member.ts";
+import type { Replica } from "../../../../core/replica/replica.ts";
+import { ApplicationBoard } from "../../../../firmware/application/board.ts";
+import { bytesOf } from "../../../../firmware/board/text.ts";
+import { state } from "../../../../firmware/emulated/chip/stand-ins.ts";
 import { measureCollection } from "../../../../platform/qemu/bare/collection";
 import { counter, exit, NATIVE_STACK_PEAK, print, STACK_PEAK, setTurn } from "../../../../platform/qemu/board";
-import { adopt, CLUSTER, run, runBoard, STEP_MS } from "../budget.firmware";
-import { MEMBERS, partitionBytes, socketOf, startPeer } from "./peers";
-import { startProgram } from "./program";
+import { adopt, CLUSTER, run, runBoard, STEP_MS } from "../budget.firmware.ts";
+import { MEMBERS, partitionBytes, socketOf, startPeer } from "./peers.ts";
+import { startProgram } from "./program.ts";
 
 /** Enough that profile F writes tables, and needs several turns to delete them all. */
 const KEYS = 100;

@@ -1,7 +1,7 @@
 /** `npm run check -- bugs --plants`: prints which mistakes of three plants `tryFaults` finds. */
-import { RuleBroken, tryQuietly } from "../../../../host/testing/faults/try-faults";
-import { MISTAKES } from "./mistakes";
-import { type Plant, plantOptions } from "./tests";
+import { RuleBroken, tryQuietly } from "../../../../host/testing/faults/try-faults.ts";
+import { MISTAKES } from "./mistakes.ts";
+import { type Plant, plantOptions } from "./tests.ts";
 
 /** The test of the cold room has no `date`, and misses the mistake at 02:00. */
 const MISSES_MAX = 1;

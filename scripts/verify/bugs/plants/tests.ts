@@ -1,7 +1,7 @@
 /** For each program of this folder: the one test that its author would write, whatever mistake the program has. */
 import assert from "node:assert/strict";
-import type { Boards, FaultOptions } from "../../../../host/exports/testing";
-import type { MISTAKES } from "./mistakes";
+import type { Boards, FaultOptions } from "../../../../host/exports/testing.ts";
+import type { MISTAKES } from "./mistakes.ts";
 
 export type Plant = keyof typeof MISTAKES;
 type Test = Omit<FaultOptions, "program">;

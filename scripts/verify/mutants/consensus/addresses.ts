@@ -1,7 +1,7 @@
 /**
  * Mistakes with the addresses of members (docs/internals/design.md#addresses). They are not in the list of pitfalls.
  */
-import type { Mutant } from "../mutant";
+import type { Mutant } from "../mutant.ts";
 
 export const ADDRESS_MUTANTS: readonly Mutant[] = [
 	{

@@ -1,5 +1,5 @@
 /** Mistakes in elections: pitfalls 1 to 14. */
-import type { Mutant } from "../mutant";
+import type { Mutant } from "../mutant.ts";
 
 export const ELECTION_MUTANTS: readonly Mutant[] = [
 	{

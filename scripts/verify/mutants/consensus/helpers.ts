@@ -1,5 +1,5 @@
 /** Mistakes with snapshots that another member sends in the leader's place. */
-import type { Mutant } from "../mutant";
+import type { Mutant } from "../mutant.ts";
 
 export const HELPER_MUTANTS: readonly Mutant[] = [
 	{

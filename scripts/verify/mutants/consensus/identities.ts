@@ -1,5 +1,5 @@
 /** Mistakes with the identity of nodes: their incarnations, the places that others give them, and their right to vote. */
-import type { Mutant } from "../mutant";
+import type { Mutant } from "../mutant.ts";
 
 export const IDENTITY_MUTANTS: readonly Mutant[] = [
 	{

@@ -1,5 +1,5 @@
 /** Mistakes of the leader in replication: pitfalls 19 to 23, 25, 28 to 32 and 56. */
-import type { Mutant } from "../mutant";
+import type { Mutant } from "../mutant.ts";
 
 export const LEADER_MUTANTS: readonly Mutant[] = [
 	{

@@ -1,5 +1,5 @@
 /** Mistakes with leases and transfers of leadership: pitfalls 38 to 41 and 68 to 70. */
-import type { Mutant } from "../mutant";
+import type { Mutant } from "../mutant.ts";
 
 export const LEADERSHIP_MUTANTS: readonly Mutant[] = [
 	{

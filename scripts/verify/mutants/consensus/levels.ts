@@ -1,5 +1,5 @@
 /** Mistakes with levels, the versions that members speak. They are not in the list of pitfalls: numbers from 80 on. */
-import type { Mutant } from "../mutant";
+import type { Mutant } from "../mutant.ts";
 
 export const LEVEL_MUTANTS: readonly Mutant[] = [
 	{

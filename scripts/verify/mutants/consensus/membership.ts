@@ -1,5 +1,5 @@
 /** Mistakes with changes of members: pitfalls 11 to 13 and 43 to 57. */
-import type { Mutant } from "../mutant";
+import type { Mutant } from "../mutant.ts";
 
 export const MEMBERSHIP_MUTANTS: readonly Mutant[] = [
 	{

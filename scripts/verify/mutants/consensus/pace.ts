@@ -1,5 +1,5 @@
 /** Mistakes of a leader with a member that is behind. */
-import type { Mutant } from "../mutant";
+import type { Mutant } from "../mutant.ts";
 
 export const PACE_MUTANTS: readonly Mutant[] = [
 	{

@@ -1,5 +1,5 @@
 /** Mistakes with paths of a small MTU. They are not in the list of pitfalls: numbers from 86 on. */
-import type { Mutant } from "../mutant";
+import type { Mutant } from "../mutant.ts";
 
 export const PATH_MUTANTS: readonly Mutant[] = [
 	{

@@ -1,5 +1,5 @@
 /** Mistakes with what leases and read indexes rely on: which members count, and since when. */
-import type { Mutant } from "../mutant";
+import type { Mutant } from "../mutant.ts";
 
 export const PROMISE_MUTANTS: readonly Mutant[] = [
 	{

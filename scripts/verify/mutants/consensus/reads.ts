@@ -1,5 +1,5 @@
 /** Mistakes with linearizable reads and completions of calls: pitfalls 33 to 42. */
-import type { Mutant } from "../mutant";
+import type { Mutant } from "../mutant.ts";
 
 export const READ_MUTANTS: readonly Mutant[] = [
 	{

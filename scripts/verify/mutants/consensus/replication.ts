@@ -1,5 +1,5 @@
 /** Mistakes of the follower in replication, and in the order of writes: pitfalls 15 to 18 and 24 to 27. */
-import type { Mutant } from "../mutant";
+import type { Mutant } from "../mutant.ts";
 
 export const REPLICATION_MUTANTS: readonly Mutant[] = [
 	{

@@ -1,5 +1,5 @@
 /** Mistakes with forged or differing messages. They are not in the list of pitfalls: numbers from 95 on. */
-import type { Mutant } from "../mutant";
+import type { Mutant } from "../mutant.ts";
 
 export const TRUST_MUTANTS: readonly Mutant[] = [
 	{

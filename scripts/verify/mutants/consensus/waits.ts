@@ -1,5 +1,5 @@
 /** Mistakes in how soon a follower learns of a commit, and in how soon a dead leader is replaced and found. */
-import type { Mutant } from "../mutant";
+import type { Mutant } from "../mutant.ts";
 
 export const WAIT_MUTANTS: readonly Mutant[] = [
 	{

@@ -1,5 +1,5 @@
 /** Mistakes with witnesses (docs/internals/protocol.md#witnesses). They are not in the list of pitfalls. */
-import type { Mutant } from "../mutant";
+import type { Mutant } from "../mutant.ts";
 
 export const WITNESS_MUTANTS: readonly Mutant[] = [
 	{

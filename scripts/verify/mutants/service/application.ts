@@ -1,5 +1,5 @@
 /** Mistakes in `lead`, in the recipes and in the copy of an application (application). */
-import type { Mutant } from "../mutant";
+import type { Mutant } from "../mutant.ts";
 
 const WITHOUT_FLOOR = {
 	in: "Copy.look",

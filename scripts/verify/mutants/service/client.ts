@@ -1,5 +1,5 @@
 /** Mistakes with sessions and clients, and with numbers in JavaScript: pitfalls 71 to 73. */
-import type { Mutant } from "../mutant";
+import type { Mutant } from "../mutant.ts";
 
 export const CLIENT_MUTANTS: readonly Mutant[] = [
 	{

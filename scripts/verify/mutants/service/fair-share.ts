@@ -1,5 +1,5 @@
 /** The conditions of application/recipes/fair/campaign.ts. */
-import type { Mutant } from "../mutant";
+import type { Mutant } from "../mutant.ts";
 
 export const FAIR_SHARE_MUTANTS: readonly Mutant[] = [
 	{

@@ -1,5 +1,5 @@
 /** Mistakes with the hosts of members and with forced recovery. They are not in the list of pitfalls: numbers from 96 on. */
-import type { Mutant } from "../mutant";
+import type { Mutant } from "../mutant.ts";
 
 export const HOST_MUTANTS: readonly Mutant[] = [
 	{

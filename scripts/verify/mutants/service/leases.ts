@@ -1,5 +1,5 @@
 /** Mistakes with leases of clients: when they end, and what a keep-alive proves (core/replica/kv/lease-clock.ts). */
-import type { Mutant } from "../mutant";
+import type { Mutant } from "../mutant.ts";
 
 export const LEASE_MUTANTS: readonly Mutant[] = [
 	{

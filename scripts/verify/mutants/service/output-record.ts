@@ -1,5 +1,5 @@
 /** The rules of application/record/record.ts. */
-import type { Mutant } from "../mutant";
+import type { Mutant } from "../mutant.ts";
 
 export const OUTPUT_RECORD_MUTANTS: readonly Mutant[] = [
 	{

@@ -1,5 +1,5 @@
 /** Mistakes with locks, elections, counters, queues and barriers that are made of leases and transactions (core/client/recipes). */
-import type { Mutant } from "../mutant";
+import type { Mutant } from "../mutant.ts";
 
 export const RECIPE_MUTANTS: readonly Mutant[] = [
 	{

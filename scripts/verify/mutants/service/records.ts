@@ -1,5 +1,5 @@
 /** Mistakes in what a node records for its operator. */
-import type { Mutant } from "../mutant";
+import type { Mutant } from "../mutant.ts";
 
 export const RECORD_MUTANTS: readonly Mutant[] = [
 	{

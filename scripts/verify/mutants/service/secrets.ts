@@ -1,5 +1,5 @@
 /** Mistakes with the cluster's key. They are not in the list of pitfalls: numbers from 155 on. */
-import type { Mutant } from "../mutant";
+import type { Mutant } from "../mutant.ts";
 
 export const SECRET_MUTANTS: readonly Mutant[] = [
 	{

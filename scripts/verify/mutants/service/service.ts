@@ -1,5 +1,5 @@
 /** Mistakes that interrupt the service although enough nodes are alive: numbers from 92 on. */
-import type { Mutant } from "../mutant";
+import type { Mutant } from "../mutant.ts";
 
 export const SERVICE_MUTANTS: readonly Mutant[] = [
 	{

@@ -1,5 +1,5 @@
 /** Mistakes with transactions, ranges and revisions: what etcd's users rely on, and what optimistic transactions need. */
-import type { Mutant } from "../mutant";
+import type { Mutant } from "../mutant.ts";
 
 export const TRANSACTION_MUTANTS: readonly Mutant[] = [
 	{

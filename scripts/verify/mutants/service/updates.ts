@@ -1,5 +1,5 @@
 /** Mistakes in updates of the firmware. They are not in the list of pitfalls. */
-import type { Mutant } from "../mutant";
+import type { Mutant } from "../mutant.ts";
 
 export const UPDATE_MUTANTS: readonly Mutant[] = [
 	{

@@ -2,7 +2,7 @@
  * Mistakes with users and sessions (docs/internals/design.md#users). They are not in the list of pitfalls: numbers from
  * 390 on.
  */
-import type { Mutant } from "../mutant";
+import type { Mutant } from "../mutant.ts";
 
 export const USER_MUTANTS: readonly Mutant[] = [
 	{

@@ -1,5 +1,5 @@
 /** Mistakes with watches: pitfall 74. */
-import type { Mutant } from "../mutant";
+import type { Mutant } from "../mutant.ts";
 
 export const WATCH_MUTANTS: readonly Mutant[] = [
 	{

@@ -1,5 +1,5 @@
 /** Mistakes in the window of writes (docs/internals/design.md#a-window-of-writes). */
-import type { Mutant } from "../mutant";
+import type { Mutant } from "../mutant.ts";
 
 export const WINDOW_MUTANTS: readonly Mutant[] = [
 	{

@@ -1,5 +1,5 @@
 /** Mistakes with nodes that may have forgotten a promise (docs/internals/design.md#amnesia). */
-import type { Mutant } from "../mutant";
+import type { Mutant } from "../mutant.ts";
 
 export const AMNESIA_MUTANTS: readonly Mutant[] = [
 	{

@@ -2,7 +2,7 @@
  * Mistakes that a power cut in the middle of a flash operation reveals: docs/internals/design.md#half-written-cells,
  * and pitfalls 58 to 67.
  */
-import type { Mutant } from "../mutant";
+import type { Mutant } from "../mutant.ts";
 
 /** In `Log.write`. */
 export const RECORD_AND_TRAILER =

@@ -1,7 +1,7 @@
 /** Mistakes with a flash that is damaged, worn or of another node (docs/internals/flash-faults.md). */
 
-import type { Mutant } from "../mutant";
-import { RECORD_AND_TRAILER } from "./cuts";
+import type { Mutant } from "../mutant.ts";
+import { RECORD_AND_TRAILER } from "./cuts.ts";
 
 export const DAMAGE_MUTANTS: readonly Mutant[] = [
 	{

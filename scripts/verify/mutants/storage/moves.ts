@@ -1,5 +1,5 @@
 /** Mistakes of snapshot slots that move through the log's ring, and of the forecast of wear. */
-import type { Mutant } from "../mutant";
+import type { Mutant } from "../mutant.ts";
 
 export const MOVE_MUTANTS: readonly Mutant[] = [
 	{

@@ -1,5 +1,5 @@
 /** Mistakes with entries that have rotted on flash (docs/internals/design.md#corrupt-entries). */
-import type { Mutant } from "../mutant";
+import type { Mutant } from "../mutant.ts";
 
 export const ROT_MUTANTS: readonly Mutant[] = [
 	{

@@ -1,5 +1,5 @@
 /** Mistakes of a node that reads its flash again in idle moments, and tells how long the flash lasts. */
-import type { Mutant } from "../mutant";
+import type { Mutant } from "../mutant.ts";
 
 export const SCRUBBING_MUTANTS: readonly Mutant[] = [
 	{

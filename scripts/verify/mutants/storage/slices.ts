@@ -1,5 +1,5 @@
 /** Mistakes with snapshots that are written while commands are applied. */
-import type { Mutant } from "../mutant";
+import type { Mutant } from "../mutant.ts";
 
 export const SLICE_MUTANTS: readonly Mutant[] = [
 	{

@@ -1,5 +1,5 @@
 /** Mistakes with states that are compared (docs/internals/design.md#comparing-states). They are no rows of the list. */
-import type { Mutant } from "../mutant";
+import type { Mutant } from "../mutant.ts";
 
 export const STATE_MUTANTS: readonly Mutant[] = [
 	{

@@ -1,5 +1,5 @@
 /** Mistakes with snapshots and storage: pitfalls 58 to 67. */
-import type { Mutant } from "../mutant";
+import type { Mutant } from "../mutant.ts";
 
 export const STORAGE_MUTANTS: readonly Mutant[] = [
 	{

@@ -1,5 +1,5 @@
 /** Mistakes with keys on flash: in the LSM tree, in the store over it, and in its snapshots. */
-import type { Mutant } from "../mutant";
+import type { Mutant } from "../mutant.ts";
 
 export const TREE_MUTANTS: readonly Mutant[] = [
 	{

@@ -1,5 +1,5 @@
 /** Mistakes in the budget of a turn, and in a boot that reads only what it needs. */
-import type { Mutant } from "../mutant";
+import type { Mutant } from "../mutant.ts";
 
 export const WORK_MUTANTS: readonly Mutant[] = [
 	{

@@ -1,8 +1,8 @@
 /** Where the gateway differs from etcd by intention. The oracle allows these differences and no others. */
-import { U32_MAX } from "../../../../core/command";
-import { PROFILE_L } from "../../../../core/limits";
-import type { Known } from "./requests";
-import type { Call, Message } from "./server";
+import { U32_MAX } from "../../../../core/command.ts";
+import { PROFILE_L } from "../../../../core/limits.ts";
+import type { Known } from "./requests.ts";
+import type { Call, Message } from "./server.ts";
 
 interface Difference {
 	readonly about: string;

@@ -1,9 +1,9 @@
 /** A gateway and an etcd that get the same calls, and must give the same answers. */
 import { isDeepStrictEqual } from "node:util";
 import { status } from "@grpc/grpc-js";
-import { forEtcd, REFUSALS } from "./differences";
-import { type Known, LONG_SECONDS } from "./requests";
-import type { Call, Message, Server } from "./server";
+import { forEtcd, REFUSALS } from "./differences.ts";
+import { type Known, LONG_SECONDS } from "./requests.ts";
+import type { Call, Message, Server } from "./server.ts";
 
 /** A failure shows so many calls: the one that failed and those before it. */
 const SHOWN = 4;

@@ -1,7 +1,7 @@
 /** Random requests of etcd's API. They have few keys, so that they meet often, and many numbers at the edges. */
-import { Random } from "../../../../sim/random";
-import { bytesOf } from "../etcd-pairs";
-import type { Call, Message } from "./server";
+import { Random } from "../../../../sim/random.ts";
+import { bytesOf } from "../etcd-pairs.ts";
+import type { Call, Message } from "./server.ts";
 
 /** etcd keeps the order of equal pairs only if it sorts at most twelve. */
 export const KEYS = ["\x01", "a", "a\0", "a/1", "a/2", "ab", "b", "b/1", "c", "\xff"].map(bytesOf);

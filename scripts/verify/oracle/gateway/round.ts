@@ -1,12 +1,12 @@
 /** Some random calls with watches beside them. At the end, the watches must have got the same events. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { status } from "@grpc/grpc-js";
-import { contains, keysOf } from "../../../../host/gateway/keys";
-import { COMPACTED_WATCH, EARLY_PROGRESS } from "./differences";
-import { type Pair, textOf } from "./pair";
-import { KEYS, type RandomRequests } from "./requests";
-import type { Call, Message, Server } from "./server";
-import { type Watch, Watches } from "./watches";
+import { contains, keysOf } from "../../../../host/gateway/keys.ts";
+import { COMPACTED_WATCH, EARLY_PROGRESS } from "./differences.ts";
+import { type Pair, textOf } from "./pair.ts";
+import { KEYS, type RandomRequests } from "./requests.ts";
+import type { Call, Message, Server } from "./server.ts";
+import { type Watch, Watches } from "./watches.ts";
 
 const WATCHES_MAX = 8;
 const RACERS = 6;

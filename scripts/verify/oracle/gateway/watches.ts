@@ -1,7 +1,7 @@
 /** The watches of one stream, as a client keeps them: after a lost connection, each goes on where it left off. */
 import { EventEmitter, once } from "node:events";
 import type { ClientDuplexStream } from "@grpc/grpc-js";
-import { type Message, PATIENCE_MS, type Server } from "./server";
+import { type Message, PATIENCE_MS, type Server } from "./server.ts";
 
 const NO_WATCH = "-1";
 

@@ -1,16 +1,16 @@
 /** A lock while datagrams are lost, members lose power, and its holders are paused. */
 import assert from "node:assert/strict";
-import type { Ownership } from "../../../../core/client/recipes/line";
-import { Lock } from "../../../../core/client/recipes/lock";
-import { transact } from "../../../../core/client/store-calls";
-import { TransactionBuilder } from "../../../../core/client/transaction-builder";
-import { EQUAL, TARGET_CREATE_REVISION } from "../../../../core/program";
-import { DONE } from "../../../../core/reasons";
-import { CALM } from "../../../../sim/options/links";
-import { Random } from "../../../../sim/random";
-import { bytesOf } from "../../store/machine";
-import type { Program } from "./program";
-import { RecipeWorld } from "./recipe-world";
+import type { Ownership } from "../../../../core/client/recipes/line.ts";
+import { Lock } from "../../../../core/client/recipes/lock.ts";
+import { transact } from "../../../../core/client/store-calls.ts";
+import { TransactionBuilder } from "../../../../core/client/transaction-builder.ts";
+import { EQUAL, TARGET_CREATE_REVISION } from "../../../../core/program.ts";
+import { DONE } from "../../../../core/reasons.ts";
+import { CALM } from "../../../../sim/options/links.ts";
+import { Random } from "../../../../sim/random.ts";
+import { bytesOf } from "../../store/machine.ts";
+import type { Program } from "./program.ts";
+import { RecipeWorld } from "./recipe-world.ts";
 
 const SEEDS = 4;
 const FAULTY_MS = 120_000;

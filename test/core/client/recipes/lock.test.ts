@@ -1,15 +1,15 @@
 /** Locks and elections at whole replicas. */
 import assert from "node:assert/strict";
-import type { Driver } from "../../../../core/client/recipes/driver";
-import { Election } from "../../../../core/client/recipes/election";
-import { LEAVE_MS, Line, type Ownership } from "../../../../core/client/recipes/line";
-import { Lock } from "../../../../core/client/recipes/lock";
-import { transact } from "../../../../core/client/store-calls";
-import { TransactionBuilder } from "../../../../core/client/transaction-builder";
-import { EQUAL, TARGET_CREATE_REVISION } from "../../../../core/program";
-import { DONE, KEY_TOO_LARGE } from "../../../../core/reasons";
-import { bytesOf } from "../../store/machine";
-import { expireSession, later, RecipeWorld } from "./recipe-world";
+import type { Driver } from "../../../../core/client/recipes/driver.ts";
+import { Election } from "../../../../core/client/recipes/election.ts";
+import { LEAVE_MS, Line, type Ownership } from "../../../../core/client/recipes/line.ts";
+import { Lock } from "../../../../core/client/recipes/lock.ts";
+import { transact } from "../../../../core/client/store-calls.ts";
+import { TransactionBuilder } from "../../../../core/client/transaction-builder.ts";
+import { EQUAL, TARGET_CREATE_REVISION } from "../../../../core/program.ts";
+import { DONE, KEY_TOO_LARGE } from "../../../../core/reasons.ts";
+import { bytesOf } from "../../store/machine.ts";
+import { expireSession, later, RecipeWorld } from "./recipe-world.ts";
 
 const SECONDS = 5;
 const OPTIONS = { seconds: SECONDS };

@@ -1,14 +1,14 @@
 /** Recipes that wait outlast every refusal that can pass. */
 import assert from "node:assert/strict";
 import { mock } from "node:test";
-import { Barrier } from "../../../../core/client/recipes/barrier";
-import type { Driver } from "../../../../core/client/recipes/driver";
-import { Election } from "../../../../core/client/recipes/election";
-import { Lock } from "../../../../core/client/recipes/lock";
-import type { WaitOptions } from "../../../../core/client/recipes/wait";
-import { grant } from "../../../../core/client/store-calls";
-import { DONE, LEASE_LIMIT, NO_LEADER, SESSION_LIMIT } from "../../../../core/reasons";
-import { later, RecipeWorld } from "./recipe-world";
+import { Barrier } from "../../../../core/client/recipes/barrier.ts";
+import type { Driver } from "../../../../core/client/recipes/driver.ts";
+import { Election } from "../../../../core/client/recipes/election.ts";
+import { Lock } from "../../../../core/client/recipes/lock.ts";
+import type { WaitOptions } from "../../../../core/client/recipes/wait.ts";
+import { grant } from "../../../../core/client/store-calls.ts";
+import { DONE, LEASE_LIMIT, NO_LEADER, SESSION_LIMIT } from "../../../../core/reasons.ts";
+import { later, RecipeWorld } from "./recipe-world.ts";
 
 const WAITS: { [name: string]: (driver: Driver, options: WaitOptions) => Promise<unknown> } = {
 	acquire: (driver, options) => new Lock(driver, "printer").acquire(options),

@@ -1,10 +1,10 @@
 /** A program that uses recipes in the simulated world. It has the driver that a board would have, and runs on any engine. */
-import { Client } from "../../../../core/client/client";
-import type { ClientLimits } from "../../../../core/client/limits";
-import { CallPromises } from "../../../../core/client/recipes/call-promises";
-import { DATAGRAM_BYTES } from "../../../../core/limits";
-import type { SimulatedNetwork } from "../../../../sim/world/network";
-import { BASE_ADDRESS, CLUSTER_HIGH, CLUSTER_LOW, PORT, type World } from "../../../../sim/world/world";
+import { Client } from "../../../../core/client/client.ts";
+import type { ClientLimits } from "../../../../core/client/limits.ts";
+import { CallPromises } from "../../../../core/client/recipes/call-promises.ts";
+import { DATAGRAM_BYTES } from "../../../../core/limits.ts";
+import type { SimulatedNetwork } from "../../../../sim/world/network.ts";
+import { BASE_ADDRESS, CLUSTER_HIGH, CLUSTER_LOW, PORT, type World } from "../../../../sim/world/world.ts";
 
 const LIMITS: ClientLimits = Object.freeze({ members: 7, writes: 8, reads: 8, requestBytes: 640 });
 

@@ -1,9 +1,9 @@
 /** Programs that use recipes in the simulated world of whole replicas. */
 import assert from "node:assert/strict";
-import { DONE } from "../../../../core/reasons";
-import { World, type WorldOptions } from "../../../../sim/world/world";
-import { OPTIONS, started } from "../../replica/asked-world";
-import { Program } from "./program";
+import { DONE } from "../../../../core/reasons.ts";
+import { World, type WorldOptions } from "../../../../sim/world/world.ts";
+import { OPTIONS, started } from "../../replica/asked-world.ts";
+import { Program } from "./program.ts";
 
 const STEP_MS = 5;
 

@@ -1,12 +1,12 @@
 /** Recipes that wait for others: cached values and barriers. */
 import assert from "node:assert/strict";
-import { Barrier } from "../../../../core/client/recipes/barrier";
-import { CachedValue } from "../../../../core/client/recipes/cached-value";
-import type { Driver } from "../../../../core/client/recipes/driver";
-import { DONE } from "../../../../core/reasons";
-import { cut } from "../../replica/asked-world";
-import { bytesOf } from "../../store/machine";
-import { later, RecipeWorld } from "./recipe-world";
+import { Barrier } from "../../../../core/client/recipes/barrier.ts";
+import { CachedValue } from "../../../../core/client/recipes/cached-value.ts";
+import type { Driver } from "../../../../core/client/recipes/driver.ts";
+import { DONE } from "../../../../core/reasons.ts";
+import { cut } from "../../replica/asked-world.ts";
+import { bytesOf } from "../../store/machine.ts";
+import { later, RecipeWorld } from "./recipe-world.ts";
 
 const textOf = (bytes: Uint8Array | undefined) => bytes && Buffer.from(bytes).toString();
 

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { hkdfSync } from "node:crypto";
-import { LINE_BYTES, parseRequest, Refusal } from "../../../../application/page/http";
-import { tokensOf } from "../../../../application/page/protocol";
-import { NODE_CIPHER } from "../../../../platform/node/drivers/cipher";
-import { Random } from "../../../../sim/random";
+import { LINE_BYTES, parseRequest, Refusal } from "../../../../application/page/http.ts";
+import { tokensOf } from "../../../../application/page/protocol.ts";
+import { NODE_CIPHER } from "../../../../platform/node/drivers/cipher.ts";
+import { Random } from "../../../../sim/random.ts";
 
 const LINE = "POST /control?token=ab&key=pump%2Fmode&value=rain+%26+%F0%9F%92%A7&seen=7 HTTP/1.1\r\n";
 

@@ -5,15 +5,15 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { decode, encode } from "dns-packet";
-import { LINKS_KEY, type State } from "../../../../application/page/protocol";
-import { boardPage } from "../../../../host/build/site-files";
-import type { Board } from "../../../../host/testing/board";
-import { Boards, type BoardsOptions } from "../../../../host/testing/boards";
-import type { Datagram } from "../../../../host/testing/esp32/air";
-import type { PageClient } from "../../../../host/testing/esp32/page-port";
-import { MDNS_GROUP, MDNS_PORT } from "../../../../host/testing/esp32/radio";
-import { askPage, tokensFor } from "../../../../host/testing/page";
-import { Random } from "../../../../sim/random";
+import { LINKS_KEY, type State } from "../../../../application/page/protocol.ts";
+import { boardPage } from "../../../../host/build/site-files.ts";
+import type { Board } from "../../../../host/testing/board.ts";
+import { Boards, type BoardsOptions } from "../../../../host/testing/boards.ts";
+import type { Datagram } from "../../../../host/testing/esp32/air.ts";
+import type { PageClient } from "../../../../host/testing/esp32/page-port.ts";
+import { MDNS_GROUP, MDNS_PORT } from "../../../../host/testing/esp32/radio.ts";
+import { askPage, tokensFor } from "../../../../host/testing/page.ts";
+import { Random } from "../../../../sim/random.ts";
 
 const PROGRAM = join(import.meta.dirname, "main.js");
 

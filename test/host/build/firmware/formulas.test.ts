@@ -1,7 +1,7 @@
 /** A call of a formula becomes its expression, unless that could compute something else. */
 import assert from "node:assert/strict";
 import { build } from "esbuild";
-import { inlineFormulas } from "../../../../host/build/toolchain/formulas";
+import { inlineFormulas } from "../../../../host/build/toolchain/formulas.ts";
 
 const FORMULAS = `function square(a) { return a * a; }
 function at(row, a) { return row[a +

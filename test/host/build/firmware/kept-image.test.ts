@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { keptImage } from "../../../../host/build/emulated/kept-image";
-import { describeXs } from "../../../xs-tools";
+import { keptImage } from "../../../../host/build/emulated/kept-image.ts";
+import { describeXs } from "../../../xs-tools.ts";
 
 describeXs("a board's image", () => {
 	it("is built again only if a source, an option or the image itself has changed", async () => {

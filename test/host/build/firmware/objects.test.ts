@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { HOST_COMPILER } from "../../../../host/build/toolchain/engine";
-import { compileObjects, linkTool } from "../../../../host/build/toolchain/objects";
-import { BUILD } from "../../../../host/paths";
-import { run } from "../../../../host/system/process";
-import { describeXs } from "../../../xs-tools";
+import { HOST_COMPILER } from "../../../../host/build/toolchain/engine.ts";
+import { compileObjects, linkTool } from "../../../../host/build/toolchain/objects.ts";
+import { BUILD } from "../../../../host/paths.ts";
+import { run } from "../../../../host/system/process.ts";
+import { describeXs } from "../../../xs-tools.ts";
 
 describeXs("a program of the build", () => {
 	let folder: string;

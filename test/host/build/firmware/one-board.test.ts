@@ -2,12 +2,12 @@
 import assert from "node:assert/strict";
 import { join, relative } from "node:path";
 import type { Plugin } from "esbuild";
-import { applicationSources } from "../../../../host/build/application-firmware";
-import { STORE_FIRMWARE } from "../../../../host/build/board-firmware";
-import { onDevice } from "../../../../host/build/emulated/device";
-import { readManifest } from "../../../../host/build/moddable/manifest";
-import { bundle, NATIVE_MODULES } from "../../../../host/build/toolchain/bundle";
-import { QEMU, ROOT } from "../../../../host/paths";
+import { applicationSources } from "../../../../host/build/application-firmware.ts";
+import { STORE_FIRMWARE } from "../../../../host/build/board-firmware.ts";
+import { onDevice } from "../../../../host/build/emulated/device.ts";
+import { readManifest } from "../../../../host/build/moddable/manifest.ts";
+import { bundle, NATIVE_MODULES } from "../../../../host/build/toolchain/bundle.ts";
+import { QEMU, ROOT } from "../../../../host/paths.ts";
 
 const PROGRAM = join(ROOT, "examples/pump/main.js");
 

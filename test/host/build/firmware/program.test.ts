@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { bundleProgram } from "../../../../host/build/emulated/program";
+import { bundleProgram } from "../../../../host/build/emulated/program.ts";
 
 describe("a program for the emulated board", () => {
 	let folder: string;

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { SourceMap, type SourceMapPayload } from "node:module";
 import { build } from "esbuild";
-import { inlineConstants, openCalls } from "../../../../host/build/toolchain/rewrite";
+import { inlineConstants, openCalls } from "../../../../host/build/toolchain/rewrite.ts";
 
 const DECLARATION = "function assert2(condition, reason) {\n  if (!condition) throw new Error(reason);\n}\n";
 

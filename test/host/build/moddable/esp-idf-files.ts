@@ -1,7 +1,7 @@
 /** Small files in the formats of ESP-IDF's build. */
 import { createHash } from "node:crypto";
-import type { Built } from "../../../../host/build/moddable/image";
-import { esp32Image } from "../../update/esp32-image";
+import type { Built } from "../../../../host/build/moddable/image.ts";
+import { esp32Image } from "../../update/esp32-image.ts";
 
 const SECTIONS = [
 	[".shstrtab", 0, 0],

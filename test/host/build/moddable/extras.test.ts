@@ -3,16 +3,16 @@ import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { writeCompleted } from "../../../../host/build/completion/completed";
-import { needsOf } from "../../../../host/build/completion/needs";
-import { errorsOf } from "../../../../host/build/moddable/build";
-import { chipOf } from "../../../../host/build/moddable/chips";
-import { checkSlots } from "../../../../host/build/moddable/extras";
-import { findSmallHeap, freeHeapBytes } from "../../../../host/build/moddable/heap";
-import { readManifest } from "../../../../host/build/moddable/manifest";
-import { mergeSdkconfig } from "../../../../host/build/moddable/sdkconfig";
-import { ROOT } from "../../../../host/paths";
-import { Boards } from "../../../../host/testing/boards";
+import { writeCompleted } from "../../../../host/build/completion/completed.ts";
+import { needsOf } from "../../../../host/build/completion/needs.ts";
+import { errorsOf } from "../../../../host/build/moddable/build.ts";
+import { chipOf } from "../../../../host/build/moddable/chips.ts";
+import { checkSlots } from "../../../../host/build/moddable/extras.ts";
+import { findSmallHeap, freeHeapBytes } from "../../../../host/build/moddable/heap.ts";
+import { readManifest } from "../../../../host/build/moddable/manifest.ts";
+import { mergeSdkconfig } from "../../../../host/build/moddable/sdkconfig.ts";
+import { ROOT } from "../../../../host/paths.ts";
+import { Boards } from "../../../../host/testing/boards.ts";
 
 const SUMP = join(ROOT, "examples/sump/manifest.json");
 

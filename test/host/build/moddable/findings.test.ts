@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { existsSync, globSync, readFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
-import { PROFILE_F_PARTITION_BYTES } from "../../../../core/limits";
-import { EXTRAS } from "../../../../host/build/moddable/extras";
+import { PROFILE_F_PARTITION_BYTES } from "../../../../core/limits.ts";
+import { EXTRAS } from "../../../../host/build/moddable/extras.ts";
 import {
 	creationOf,
 	findDevice,
@@ -13,10 +13,10 @@ import {
 	findRainbow,
 	ownModules,
 	ownWarnings,
-} from "../../../../host/build/moddable/findings";
-import { readManifest } from "../../../../host/build/moddable/manifest";
-import { modulesOf, preloadOf } from "../../../../host/build/moddable/preload";
-import { SMALL_PARTITION_BYTES } from "../../../../platform/node/member/profile";
+} from "../../../../host/build/moddable/findings.ts";
+import { readManifest } from "../../../../host/build/moddable/manifest.ts";
+import { modulesOf, preloadOf } from "../../../../host/build/moddable/preload.ts";
+import { SMALL_PARTITION_BYTES } from "../../../../platform/node/member/profile.ts";
 
 const ROOT = fileURLToPath(new URL("../../../../", import.meta.url));
 const read = (path: string) => readFileSync(`${ROOT}${path}`, "utf8");

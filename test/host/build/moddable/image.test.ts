@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { judgeImage } from "../../../../host/build/moddable/image";
-import { builtFiles } from "./esp-idf-files";
+import { judgeImage } from "../../../../host/build/moddable/image.ts";
+import { builtFiles } from "./esp-idf-files.ts";
 
 describe("the judgement of an ESP32's image", () => {
 	const built = builtFiles();

@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { runInNewContext } from "node:vm";
-import { chipOf } from "../../../../host/build/moddable/chips";
-import { ROOT } from "../../../../host/paths";
+import { chipOf } from "../../../../host/build/moddable/chips.ts";
+import { ROOT } from "../../../../host/paths.ts";
 
 const read = (path: string) => readFileSync(join(ROOT, path), "utf8");
 const INCLUDES: string[] = JSON.parse(read("firmware/manifests/manifest-io.json")).include;

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { findDevice } from "../../../../host/build/moddable/findings";
-import { mergeSdkconfig } from "../../../../host/build/moddable/sdkconfig";
+import { findDevice } from "../../../../host/build/moddable/findings.ts";
+import { mergeSdkconfig } from "../../../../host/build/moddable/sdkconfig.ts";
 
 const MAKEFILE = "CREATION = -c 98304,0,3712,0,512";
 const TARGET =

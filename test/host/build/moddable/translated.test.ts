@@ -3,11 +3,11 @@ import assert from "node:assert/strict";
 import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { loadedBy, translate } from "../../../../host/build/chip/modules";
-import { readManifest } from "../../../../host/build/moddable/manifest";
-import { findObstacle } from "../../../../host/build/moddable/translated";
-import { shareNames } from "../../../../host/build/toolchain/names";
-import { ROOT } from "../../../../host/paths";
+import { loadedBy, translate } from "../../../../host/build/chip/modules.ts";
+import { readManifest } from "../../../../host/build/moddable/manifest.ts";
+import { findObstacle } from "../../../../host/build/moddable/translated.ts";
+import { shareNames } from "../../../../host/build/toolchain/names.ts";
+import { ROOT } from "../../../../host/paths.ts";
 
 const TARGET = "esp32/esp32c3";
 

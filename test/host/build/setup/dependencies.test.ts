@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { build } from "esbuild";
-import { ROOT } from "../../../../host/paths";
+import { ROOT } from "../../../../host/paths.ts";
 
 const { dependencies, scripts } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
 /** What `balsa`, `balsa new` and `balsa view` build when they start. */
@@ -35,8 +35,8 @@ describe("the dependencies", () => {
 		const imported = Object.values(metafile.outputs)
 			.flatMap(({ imports }) => imports)
 			.flatMap(({ path }) => (path.startsWith("node:") ? [] : path.split("/", path.startsWith("@") ? 2 : 1).join("/")));
-		// No module imports the loader, or the font of the page.
-		const needed = new Set([...imported, "tsx", "@fontsource-variable/inter"]);
+		// No module imports the font of the page.
+		const needed = new Set([...imported, "@fontsource-variable/inter"]);
 		assert.deepEqual(Object.keys(dependencies), [...needed].sort());
 	});
 });

@@ -16,7 +16,7 @@ import {
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { ROOT } from "../../../../host/paths";
+import { ROOT } from "../../../../host/paths.ts";
 
 interface Vendor {
 	vendor(build: string, part: object): void;

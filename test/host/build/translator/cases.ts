@@ -1,5 +1,5 @@
 /** Bodies of functions with the parameters `a` and `b`, for operands.ts. Together they have every row of the translator. */
-import { Random } from "../../../../sim/random";
+import { Random } from "../../../../sim/random.ts";
 
 const BINARY = "+ - * / % & | ^ << >> >>> < <= > >= === !==".split(" ");
 /** Operands whose type the translator knows in different ways, or does not know. */

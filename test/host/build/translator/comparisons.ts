@@ -5,11 +5,11 @@
  *   assertLines(await program.run("riscv", TRANSLATED), expected);
  */
 import { pathToFileURL } from "node:url";
-import { allCases, FORMS, moduleOf, PICKS } from "./cases";
-import { runCases } from "./operands";
-import { TestProgram } from "./programs";
-import { randomModule } from "./random-programs";
-import { runPrograms } from "./random-runs";
+import { allCases, FORMS, moduleOf, PICKS } from "./cases.ts";
+import { runCases } from "./operands.ts";
+import { TestProgram } from "./programs.ts";
+import { randomModule } from "./random-programs.ts";
+import { runPrograms } from "./random-runs.ts";
 
 export interface Comparison {
 	readonly program: TestProgram;

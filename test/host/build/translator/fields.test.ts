@@ -4,9 +4,9 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse } from "@babel/parser";
 import { type Class, type Identifier, isClass, traverseFast } from "@babel/types";
-import { importsOf } from "../../../../host/build/moddable/imports";
-import { assignFields } from "../../../../host/build/toolchain/fields";
-import { ROOT } from "../../../../host/paths";
+import { importsOf } from "../../../../host/build/moddable/imports.ts";
+import { assignFields } from "../../../../host/build/toolchain/fields.ts";
+import { ROOT } from "../../../../host/paths.ts";
 
 const BASE = "const top = 5; class Base { constructor(base) { this.base = base; } m() {} }\n";
 const MOVED = {

@@ -1,7 +1,7 @@
 /** Compact code between interpreted functions: in stack traces, and under exceptions. */
 import assert from "node:assert/strict";
-import { describeXs } from "../../../xs-tools";
-import { TestProgram, TRANSLATED } from "./programs";
+import { describeXs } from "../../../xs-tools.ts";
+import { TestProgram, TRANSLATED } from "./programs.ts";
 
 const CALLING = `
 function inner(callback) { return callback(undefined) + 1; }

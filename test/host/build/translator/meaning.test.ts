@@ -1,9 +1,9 @@
 /** The translator to compact code refuses a function, or takes a slower way, wherever a program could notice it. */
 import assert from "node:assert/strict";
 import { pathToFileURL } from "node:url";
-import { translateToNatives } from "../../../../host/build/natives/natives";
-import { describeXs } from "../../../xs-tools";
-import { TestProgram, TRANSLATED } from "./programs";
+import { translateToNatives } from "../../../../host/build/natives/natives.ts";
+import { describeXs } from "../../../xs-tools.ts";
+import { TestProgram, TRANSLATED } from "./programs.ts";
 
 /** Each `$` becomes the number of the case. The bundler would inline a function that only returns a formula. */
 const F = "function f$(a, b = 1) { const one = 1; return one; }";

@@ -2,13 +2,13 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { translateToNatives } from "../../../../host/build/natives/natives";
-import { ROOT } from "../../../../host/paths";
-import { namedSdk } from "../../../sdk";
-import { describeXs } from "../../../xs-tools";
-import { allCases, FORMS, moduleOf, PICKS } from "./cases";
-import { operatorComparison } from "./comparisons";
-import { assertLines, TestProgram, TRANSLATED } from "./programs";
+import { translateToNatives } from "../../../../host/build/natives/natives.ts";
+import { ROOT } from "../../../../host/paths.ts";
+import { namedSdk } from "../../../sdk.ts";
+import { describeXs } from "../../../xs-tools.ts";
+import { allCases, FORMS, moduleOf, PICKS } from "./cases.ts";
+import { operatorComparison } from "./comparisons.ts";
+import { assertLines, TestProgram, TRANSLATED } from "./programs.ts";
 
 const SDK = namedSdk();
 

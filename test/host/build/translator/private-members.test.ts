@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { translateToNatives } from "../../../../host/build/natives/natives";
-import { type Bundle, bundle } from "../../../../host/build/toolchain/bundle";
-import { BUILD } from "../../../../host/paths";
-import { describeXs } from "../../../xs-tools";
-import { TestProgram } from "./programs";
+import { translateToNatives } from "../../../../host/build/natives/natives.ts";
+import { type Bundle, bundle } from "../../../../host/build/toolchain/bundle.ts";
+import { BUILD } from "../../../../host/paths.ts";
+import { describeXs } from "../../../xs-tools.ts";
+import { TestProgram } from "./programs.ts";
 
 const KEPT = ["open", "ofArrow", "ofOther", "asValue", "byText", "foreign"];
 const SOURCE = `

@@ -2,13 +2,13 @@
 import assert from "node:assert/strict";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { BuildOptions } from "../../../../host/build/emulated/build";
-import { buildForHost } from "../../../../host/build/moddable/host";
-import { WIDE_MEMORY } from "../../../../host/build/toolchain/memory";
-import { BUILD } from "../../../../host/paths";
-import { run } from "../../../../host/system/process";
-import { linesOf, type XsTarget } from "../../../../scripts/harness/xs-target";
-import { WITHOUT_BOARD } from "../../../../scripts/verify/sim-xs/sdk";
+import type { BuildOptions } from "../../../../host/build/emulated/build.ts";
+import { buildForHost } from "../../../../host/build/moddable/host.ts";
+import { WIDE_MEMORY } from "../../../../host/build/toolchain/memory.ts";
+import { BUILD } from "../../../../host/paths.ts";
+import { run } from "../../../../host/system/process.ts";
+import { linesOf, type XsTarget } from "../../../../scripts/harness/xs-target.ts";
+import { WITHOUT_BOARD } from "../../../../scripts/verify/sim-xs/sdk.ts";
 
 /** So little memory that the collector runs often. */
 const MEMORY = { ...WIDE_MEMORY, slots: 16_384, chunkBytes: 262_144, isExternal: true };

@@ -5,7 +5,7 @@
  * `a` to `d` and the fields `x` and `y` hold numbers, booleans, null or undefined; `o`, `p` and `link` hold objects or
  * nothing; `row` is a typed array and `list` an array. Constructors and fields compute nothing, for the same reason.
  */
-import { Random } from "../../../../sim/random";
+import { Random } from "../../../../sim/random.ts";
 
 const words = (text: string) => text.split(" ");
 const ARITHMETIC = words("+ + - - * / % & | ^ << >> >>>");

@@ -1,5 +1,5 @@
 /** Runs the programs of random-programs.ts on any engine, and prints digests of their results, side effects and errors. */
-import { Digest, numbers } from "./operands";
+import { Digest, numbers } from "./operands.ts";
 
 interface Sample {
 	readonly x: unknown;

@@ -4,12 +4,12 @@
  *   FIRST_SEED=5000 PROGRAMS=100 npx mocha test/host/build/translator/random.test.ts
  */
 import assert from "node:assert/strict";
-import { translateToNatives } from "../../../../host/build/natives/natives";
-import { namedSdk } from "../../../sdk";
-import { describeXs } from "../../../xs-tools";
-import { FIRST_SEED, PROGRAMS, randomComparison } from "./comparisons";
-import { assertLines, type TestProgram, TRANSLATED } from "./programs";
-import { randomModule } from "./random-programs";
+import { translateToNatives } from "../../../../host/build/natives/natives.ts";
+import { namedSdk } from "../../../sdk.ts";
+import { describeXs } from "../../../xs-tools.ts";
+import { FIRST_SEED, PROGRAMS, randomComparison } from "./comparisons.ts";
+import { assertLines, type TestProgram, TRANSLATED } from "./programs.ts";
+import { randomModule } from "./random-programs.ts";
 
 const SDK = namedSdk();
 

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { describeXs } from "../../../xs-tools";
-import { TestProgram, TRANSLATED } from "./programs";
+import { describeXs } from "../../../xs-tools.ts";
+import { TestProgram, TRANSLATED } from "./programs.ts";
 
 const SUBJECT = "export function twice(a) { const sum = a + a; return sum; }";
 const MAIN = 'try { board.print("runs " + subject.twice(2)); } catch { board.print("caught"); }';

@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { createSocket, type RemoteInfo, type Socket as UdpSocket } from "node:dgram";
 import { once } from "node:events";
 import { createConnection, type Socket } from "node:net";
-import { FrameReader, withLength } from "../../../../host/emulator/switch/frame-stream";
-import { type Datagram, parseUdp, udpFrame } from "../../../../host/emulator/switch/frames";
+import { FrameReader, withLength } from "../../../../host/emulator/switch/frame-stream.ts";
+import { type Datagram, parseUdp, udpFrame } from "../../../../host/emulator/switch/frames.ts";
 
 /** Things that arrive in order; a test waits for the next one. */
 class Inbox<Item> {

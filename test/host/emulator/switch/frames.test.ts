@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import * as fc from "fast-check";
-import { FrameReader, STREAM_FRAME_BYTES_MAX, withLength } from "../../../../host/emulator/switch/frame-stream";
+import { FrameReader, STREAM_FRAME_BYTES_MAX, withLength } from "../../../../host/emulator/switch/frame-stream.ts";
 import {
 	arpReply,
 	arpRequestTarget,
@@ -10,7 +10,7 @@ import {
 	renameReceiver,
 	renameSender,
 	udpFrame,
-} from "../../../../host/emulator/switch/frames";
+} from "../../../../host/emulator/switch/frames.ts";
 
 describe("switch: frames", () => {
 	it("writes a datagram byte for byte as the RFCs say", () => {

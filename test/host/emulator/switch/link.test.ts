@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import * as fc from "fast-check";
-import { type Faults, Link, REORDER_MS, type Time, WAITING_MAX } from "../../../../host/emulator/switch/link";
+import { type Faults, Link, REORDER_MS, type Time, WAITING_MAX } from "../../../../host/emulator/switch/link.ts";
 
 /** A clock that stands still until the test moves it. */
 class TestTime implements Time {

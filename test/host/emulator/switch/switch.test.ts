@@ -3,10 +3,10 @@ import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { OUTSIDE } from "../../../../host/emulator/switch/addresses";
-import { arpRequestTarget, udpFrame } from "../../../../host/emulator/switch/frames";
-import { Switch } from "../../../../host/emulator/switch/switch";
-import { FakeBoard, HostProcess } from "./fake-board";
+import { OUTSIDE } from "../../../../host/emulator/switch/addresses.ts";
+import { arpRequestTarget, udpFrame } from "../../../../host/emulator/switch/frames.ts";
+import { Switch } from "../../../../host/emulator/switch/switch.ts";
+import { FakeBoard, HostProcess } from "./fake-board.ts";
 
 function arpRequest(from: number, target: number): Buffer {
 	const mac = `5254000000${from.toString(16).padStart(2, "0")}`;

@@ -1,9 +1,9 @@
 /** Lines of the boards' consoles, in plain words. */
 import assert from "node:assert/strict";
-import * as events from "../../../../core/events";
-import { CANDIDATE, FOLLOWER, LEADER } from "../../../../core/raft/data/role";
-import { ConsoleTrace } from "../../../../firmware/shared/events";
-import { inPlainWords } from "../../../../host/launcher/screen/plain-words";
+import * as events from "../../../../core/events.ts";
+import { CANDIDATE, FOLLOWER, LEADER } from "../../../../core/raft/data/role.ts";
+import { ConsoleTrace } from "../../../../firmware/shared/events.ts";
+import { inPlainWords } from "../../../../host/launcher/screen/plain-words.ts";
 
 function told(event: number, a = 0, b = 0, c = 0): string | undefined {
 	let line = "";

@@ -1,12 +1,12 @@
 /** The screen of `npm start` fits its terminal and shows what matters. */
 import assert from "node:assert/strict";
 import { stripVTControlCharacters } from "node:util";
-import { FOLLOWER, LEADER } from "../../../../core/raft/data/role";
-import { DONE, UNREACHABLE } from "../../../../core/reasons";
-import type { MemberState } from "../../../../host/emulator/state";
-import { leaderOf, type MemberView, screen, statusLine } from "../../../../host/launcher/screen/screen";
-import type { Status } from "../../../../platform/node/client/client";
-import { STATUS_NAMES } from "../../../../platform/node/client/status-columns";
+import { FOLLOWER, LEADER } from "../../../../core/raft/data/role.ts";
+import { DONE, UNREACHABLE } from "../../../../core/reasons.ts";
+import type { MemberState } from "../../../../host/emulator/state.ts";
+import { leaderOf, type MemberView, screen, statusLine } from "../../../../host/launcher/screen/screen.ts";
+import type { Status } from "../../../../platform/node/client/client.ts";
+import { STATUS_NAMES } from "../../../../platform/node/client/status-columns.ts";
 
 const SERVED = { leader: 0, ageMs: 0, index: 0 };
 const NUMBERS = {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { GEOMETRY_DIFFERS, statusName } from "../../../../core/journal/status";
-import { UnusableFlash } from "../../../../host/launcher/screen/unusable-flash";
+import { GEOMETRY_DIFFERS, statusName } from "../../../../core/journal/status.ts";
+import { UnusableFlash } from "../../../../host/launcher/screen/unusable-flash.ts";
 
 describe("story: boards that cannot use their flash", () => {
 	const line = `journal: ${statusName(GEOMETRY_DIFFERS)}; this board answers its status only`;

@@ -1,5 +1,5 @@
 /** The natives of platform/native/crypto.c, compiled as for an ESP32. */
-import type { Cipher, CipherOutcome } from "../../../../core/ports";
+import type { Cipher, CipherOutcome } from "../../../../core/ports.ts";
 
 export function seal(...all: Parameters<Cipher["seal"]>): CipherOutcome;
 export function open(...all: Parameters<Cipher["open"]>): boolean;

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { checkCatalogue, MUTANTS, SAFETY_ROWS } from "../../../../scripts/verify/mutants/catalogue";
-import { isSafety, type Mutant, rowOf } from "../../../../scripts/verify/mutants/mutant";
-import { summary } from "../../../../scripts/verify/mutants/report";
+import { checkCatalogue, MUTANTS, SAFETY_ROWS } from "../../../../scripts/verify/mutants/catalogue.ts";
+import { isSafety, type Mutant, rowOf } from "../../../../scripts/verify/mutants/mutant.ts";
+import { summary } from "../../../../scripts/verify/mutants/report.ts";
 
 const EXAMPLE: Mutant = {
 	id: "15b",

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { transformSync } from "esbuild";
-import { MUTANTS } from "../../../../scripts/verify/mutants/catalogue";
-import { applyEdits, mutate } from "../../../../scripts/verify/mutants/edit";
-import { type Edit, MutantDrift } from "../../../../scripts/verify/mutants/mutant";
-import { readSources, Source, Sources } from "../../../../scripts/verify/mutants/sources";
+import { MUTANTS } from "../../../../scripts/verify/mutants/catalogue.ts";
+import { applyEdits, mutate } from "../../../../scripts/verify/mutants/edit.ts";
+import { type Edit, MutantDrift } from "../../../../scripts/verify/mutants/mutant.ts";
+import { readSources, Source, Sources } from "../../../../scripts/verify/mutants/sources.ts";
 
 const VOTE = `
 import type { Raft } from "../raft";

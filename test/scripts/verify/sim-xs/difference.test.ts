@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import { type Difference, findDifference } from "../../../../scripts/verify/sim-xs/difference";
-import { type Engine, memoryOf, nodeEngine, xsEngine } from "../../../../scripts/verify/sim-xs/engines";
-import { perform, type Request } from "../../../../scripts/verify/sim-xs/program";
-import { Random } from "../../../../sim/random";
-import { itXs } from "../../../xs-tools";
+import { type Difference, findDifference } from "../../../../scripts/verify/sim-xs/difference.ts";
+import { type Engine, memoryOf, nodeEngine, xsEngine } from "../../../../scripts/verify/sim-xs/engines.ts";
+import { perform, type Request } from "../../../../scripts/verify/sim-xs/program.ts";
+import { Random } from "../../../../sim/random.ts";
+import { itXs } from "../../../xs-tools.ts";
 
 const SEED = 72;
 /** A run of this length has fewer random numbers. */

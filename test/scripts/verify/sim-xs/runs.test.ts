@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { ROOT } from "../../../../host/paths";
-import { type Comparison, compareShare, expectedOf } from "../../../../scripts/verify/sim-xs/compare";
-import { type Engine, EngineEnded, nodeEngine } from "../../../../scripts/verify/sim-xs/engines";
-import { itXs } from "../../../xs-tools";
+import { ROOT } from "../../../../host/paths.ts";
+import { type Comparison, compareShare, expectedOf } from "../../../../scripts/verify/sim-xs/compare.ts";
+import { type Engine, EngineEnded, nodeEngine } from "../../../../scripts/verify/sim-xs/engines.ts";
+import { itXs } from "../../../xs-tools.ts";
 
 describe("a run in another engine", () => {
 	it("is reported as different if Node.js ends in another way", async () => {
@@ -56,7 +56,7 @@ describe("an engine that stops in the middle of its runs", () => {
 
 describe("npm run check -- sim-xs", () => {
 	const run = (...words: string[]) =>
-		spawnSync("node", ["--import", "tsx", "scripts/verify/sim-xs.ts", ...words], {
+		spawnSync("node", ["scripts/verify/sim-xs.ts", ...words], {
 			cwd: ROOT,
 			encoding: "utf8",
 			timeout: 300_000,

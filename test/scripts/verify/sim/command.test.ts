@@ -3,14 +3,14 @@ import { spawnSync } from "node:child_process";
 import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { applyEdits } from "../../../../scripts/verify/mutants/edit";
-import type { Edit } from "../../../../scripts/verify/mutants/mutant";
-import { readSources } from "../../../../scripts/verify/mutants/sources";
-import { bundleSimulator } from "../../../../scripts/verify/sim/bundle";
-import { parse } from "../../../../scripts/verify/sim/command-line";
-import { main } from "../../../../scripts/verify/sim/main";
-import { propertyOf } from "../../../../scripts/verify/sim/property";
-import { commandOf } from "../../../../sim/options/command";
+import { applyEdits } from "../../../../scripts/verify/mutants/edit.ts";
+import type { Edit } from "../../../../scripts/verify/mutants/mutant.ts";
+import { readSources } from "../../../../scripts/verify/mutants/sources.ts";
+import { bundleSimulator } from "../../../../scripts/verify/sim/bundle.ts";
+import { parse } from "../../../../scripts/verify/sim/command-line.ts";
+import { main } from "../../../../scripts/verify/sim/main.ts";
+import { propertyOf } from "../../../../scripts/verify/sim/property.ts";
+import { commandOf } from "../../../../sim/options/command.ts";
 
 const ROOT = join(import.meta.dirname, "../../../..");
 const SOURCES = readSources("core", "application", "sim");
@@ -54,14 +54,10 @@ async function sim(parameters: string[], edits: readonly Edit[] = []): Promise<{
 }
 
 function usage(...parameters: string[]): { code: number | null; said: string } {
-	const { status, stderr, stdout } = spawnSync(
-		process.execPath,
-		["--import", "tsx", "scripts/verify/sim.ts", ...parameters],
-		{
-			cwd: ROOT,
-			encoding: "utf8",
-		},
-	);
+	const { status, stderr, stdout } = spawnSync(process.execPath, ["scripts/verify/sim.ts", ...parameters], {
+		cwd: ROOT,
+		encoding: "utf8",
+	});
 	return { code: status, said: stdout + stderr };
 }
 

@@ -10,8 +10,8 @@ import {
 	relevant,
 	sumEvidence,
 	type Version,
-} from "../../../../scripts/verify/sim/evidence";
-import { Totals } from "../../../../scripts/verify/sim/totals";
+} from "../../../../scripts/verify/sim/evidence.ts";
+import { Totals } from "../../../../scripts/verify/sim/totals.ts";
 
 const VERSION: Version = { commit: "0123456789abcdef", sources: "aaaa+bbbb", isDirty: false };
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { bundleSimulator } from "../../../../scripts/verify/sim/bundle";
-import { countMarks, MisplacedMark, marksIn, readMarks } from "../../../../scripts/verify/sim/marks";
+import { bundleSimulator } from "../../../../scripts/verify/sim/bundle.ts";
+import { countMarks, MisplacedMark, marksIn, readMarks } from "../../../../scripts/verify/sim/marks.ts";
 
 const SOURCE = `function f(a: number): number {
 	if (a > 1) {
