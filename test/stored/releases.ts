@@ -16,6 +16,7 @@ export const RELEASES: readonly Release[] = [
 	{ version: "0.6.0", commit: "24c49dbc", level: 6 },
 	{ version: "0.7.0", commit: "5561ee84", level: 7 },
 	{ version: "0.8.0", commit: "52182f03", level: 8 },
+	{ version: "0.9.0", commit: "9e72a74b", level: 9 },
 ];
 
 export const LAST_RELEASE = RELEASES[RELEASES.length - 1];

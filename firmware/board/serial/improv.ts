@@ -10,7 +10,7 @@ import { bytesOf, decode } from "../text.ts";
 /** As in host/page/flasher/manifest.json: ESP Web Tools compares them. */
 const FIRMWARE = "Balsa";
 /** A board cannot import package.json, so `npm run reference` copies the version from there. */
-const VERSION = "0.9.0";
+const VERSION = "0.10.0";
 const HEADER = "IMPROV\x01";
 
 const TYPE_STATE = 1;

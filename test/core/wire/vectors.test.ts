@@ -33,7 +33,7 @@ const FILE = new URL("./vectors.txt", import.meta.url);
 
 /** The file as each release had it: its length, and its SHA-256. */
 const RELEASED = {
-	"0.1.0 to 0.7.0": [6778, "a5c7f2440c20101a540b53f8eae8b86bea2584e87cded37a44e9f28f80367092"],
+	"0.1.0 to 0.9.0": [6778, "a5c7f2440c20101a540b53f8eae8b86bea2584e87cded37a44e9f28f80367092"],
 } as const;
 
 const HIGH = 0x01234567;

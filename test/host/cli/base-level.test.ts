@@ -33,24 +33,25 @@ describe("a cluster below the base level, with a dead member", () => {
 		await waitFor("the raise", 60_000, level, (found) => found === BASE_LEVEL, String);
 	});
 
-	it("then names the command that brings the highest level, and is silent after it", async () => {
-		const command = commandIn(await waitFor("the note", 30_000, status, (text) => !!commandIn(text), String));
-		assert.equal((await cluster.balsa(...command!.split(" "))).code, 0);
+	it("is then silent, after the command that it names if there is a higher level", async () => {
+		if (BASE_LEVEL < HIGHEST_LEVEL) {
+			const command = commandIn(await waitFor("the note", 30_000, status, (text) => !!commandIn(text), String));
+			assert.equal((await cluster.balsa(...command!.split(" "))).code, 0);
+		}
 		assert.equal(await level(), HIGHEST_LEVEL);
 		assert.doesNotMatch(await status(), /level|update/i);
 	});
 });
 
-describe("a cluster at the base level, with a state machine of its own", () => {
-	it("has an update that is not complete, until the command that `balsa status` names", async () => {
-		const cluster = await HostCluster.start(1, 0, undefined, [], BASE_LEVEL);
-		const status = async () => (await cluster.balsa("status")).out;
+describe("a cluster below the base level, with a state machine of its own", () => {
+	it("has an update that is not complete while a member is dead", async () => {
+		const cluster = await HostCluster.start(3, 0, undefined, [], BASE_LEVEL - 1);
+		const status = async () => (await cluster.balsa("status", "--timeout", "2000")).out;
+		const says = (text: string) => /The update is not complete: start and update each member/.test(text);
 		try {
-			cluster.crash(1);
-			await cluster.boot(1, new Tally());
-			const command = commandIn(await waitFor("the note", 30_000, status, (text) => !!commandIn(text), String));
-			assert.equal((await cluster.balsa(...command!.split(" "))).code, 0);
-			assert.doesNotMatch(await status(), /level|update/i);
+			for (const id of [1, 2, 3]) cluster.crash(id);
+			for (const id of [1, 2]) await cluster.boot(id, new Tally());
+			await waitFor("the note", 30_000, status, says, String);
 		} finally {
 			cluster.stop();
 		}
