@@ -2,8 +2,6 @@
  * `npm run check -- NAME [options]`: runs a special check, or lists them all.
  * It needs only Node.js, because a check may be the one that installs the node modules.
  */
-import { spawn } from "node:child_process";
-import { constants } from "node:os";
 
 const node = (program) => `node --import ./scripts/compile-cache.mjs ${program}`;
 const afterSetup = (option, command) => `node host/build/setup.mjs ${option} && ${command}`;
@@ -140,16 +138,15 @@ function printList() {
 }
 
 /**
- * Boards end when npm does, which their program expects to be its grandparent (host/system/ending.ts). So both shells
- * give up their place with `exec`: the one of npm, and this one.
+ * Boards end when npm does, because their program watches its parent (host/system/ending.ts). So npm's shell, this
+ * process and the shell that it starts each give up their place, and the program need not look for npm behind a shell.
  * @param {string} command
  * @param {string[]} options for the last program of the command
  */
 function run(command, options) {
 	const line = `${command.replace(/^(.* && )?/, "$1exec env ")} "$@"`;
-	const child = spawn("sh", ["-c", line, "sh", ...options], { stdio: "inherit" });
-	for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(signal, (received) => child.kill(received));
-	child.on("exit", (code, signal) => process.exit(signal === null ? code : 128 + constants.signals[signal]));
+	delete process.env["npm_lifecycle_event"];
+	process.execve("/bin/sh", ["sh", "-c", line, "sh", ...options], process.env);
 }
 
 const [wanted = "--help", ...options] = process.argv.slice(2);

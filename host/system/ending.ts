@@ -1,6 +1,6 @@
 /** Makes sure that the boards end before their program, however that ends. */
 import { readFileSync } from "node:fs";
-import { constants } from "node:os";
+import { convertProcessSignalToExitCode } from "node:util";
 
 const PARENT_POLL_MS = 500;
 const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
@@ -10,9 +10,9 @@ const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
  * so the shell's parent counts too.
  * @param end gets the signal's name, or undefined if the parent died
  */
-export function onEnding(end: (signal: string | undefined) => void): void {
+export function onEnding(end: (signal: NodeJS.Signals | undefined) => void): void {
 	let isEnding = false;
-	const once = (signal: string | undefined) => {
+	const once = (signal: NodeJS.Signals | undefined) => {
 		if (isEnding) return;
 		isEnding = true;
 		end(signal);
@@ -37,6 +37,6 @@ function parentOf(pid: number): number {
 }
 
 /** @returns the exit code that a shell reports after the signal; 1 if the parent is gone */
-export function endingCode(signal: string | undefined): number {
-	return signal === undefined ? 1 : 128 + (constants.signals[signal as NodeJS.Signals] ?? 0);
+export function endingCode(signal: NodeJS.Signals | undefined): number {
+	return signal === undefined ? 1 : convertProcessSignalToExitCode(signal);
 }

@@ -115,7 +115,7 @@ describe("npm start", () => {
 		await first.until(READY);
 		const second = start();
 		assert.equal(await second.ended(), 1);
-		assert.match(second.output, /^npm start: LOCKED: .* is in use by process \d+: a cluster runs there/m);
+		assert.match(second.output, /^npm start: LOCKED: .* is in use by a process.*: a cluster runs there/m);
 		assert.equal(membersIn(folder).length, 5);
 	});
 

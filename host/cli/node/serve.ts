@@ -46,10 +46,10 @@ function checkServe(options: ServeOptions): void {
 
 /** @returns two promises: for the first signal to end, and for the second */
 function signals(): { asked: Promise<void>; insisted: Promise<void> } {
-	const resolvers: (() => void)[] = [];
-	const [asked, insisted] = [0, 1].map(() => new Promise<void>((resolve) => resolvers.push(resolve)));
-	for (const signal of ["SIGINT", "SIGTERM"] as const) process.on(signal, () => resolvers.shift()?.());
-	return { asked, insisted };
+	const [first, second] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+	const awaited = [first, second];
+	for (const signal of ["SIGINT", "SIGTERM"] as const) process.on(signal, () => awaited.shift()?.resolve());
+	return { asked: first.promise, insisted: second.promise };
 }
 
 /** Runs the member until the process is told to end. */
@@ -71,14 +71,13 @@ async function serve(options: ServeOptions, output: Output): Promise<void> {
 	const { asked, insisted } = signals();
 	let isAsked = false;
 	void asked.then(() => (isAsked = true));
-	let closed = () => {};
-	const isClosed = new Promise<void>((resolve) => (closed = resolve));
+	const ended = Promise.withResolvers<void>();
 	let replica: Replica | undefined;
 	// A member that returns in its next incarnation has other slots.
 	const event: Trace["event"] = (...numbers) =>
 		output.out(`${eventText(...numbers, replica?.member?.raft.slots.ids ?? null)}\n`);
-	const failed = new Promise<never>((_resolve, reject) => {
-		open({
+	try {
+		const opened = open({
 			id: options.id,
 			peers,
 			data: options.data,
@@ -86,9 +85,10 @@ async function serve(options: ServeOptions, output: Output): Promise<void> {
 			trace: { event },
 			integrityOnly: options.integrityOnly,
 			waitsToReturn: () => !isAsked,
-			failed: reject,
+			failed: ended.reject,
 			warn: (text) => output.error(`balsa: warning: ${text}`),
-		}).then((member) => {
+		});
+		opened.then((member) => {
 			replica = member.replica;
 			const { bootEpoch, id, incarnation, lastIndex, term } = member.running.journal;
 			output.out(
@@ -99,12 +99,10 @@ async function serve(options: ServeOptions, output: Output): Promise<void> {
 				.then(() => Promise.race([member.resign(), insisted]))
 				.finally(() => {
 					member.close();
-					closed();
+					ended.resolve();
 				});
-		}, reject);
-	});
-	try {
-		await Promise.race([isClosed, failed]);
+		}, ended.reject);
+		await ended.promise;
 	} catch (error) {
 		if (error instanceof Refusal) throw error;
 		throw refused(`STOPPED: ${error instanceof Error ? error.message : String(error)}`);

@@ -123,7 +123,7 @@ export class BalsaMember {
 
 	/**
 	 * Opens the flash and starts the member.
-	 * @throws Refusal by name: LOCKED, BAD_FLASH, MISSING_TOOL, the journal's status, OTHER_CLUSTER, OTHER_MEMBER,
+	 * @throws Refusal by name: LOCKED, BAD_FLASH, the journal's status, OTHER_CLUSTER, OTHER_MEMBER,
 	 * OTHER_PROFILE; Error of the system for the file or the port
 	 */
 	static async open(options: MemberOptions): Promise<BalsaMember> {

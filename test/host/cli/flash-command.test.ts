@@ -140,7 +140,7 @@ describe("balsa flash", () => {
 		try {
 			const { code, error } = await runCommand(["flash", "inspect", path]);
 			assert.equal(code, 1);
-			assert.match(error, /LOCKED: .* is in use by process \d+: stop it first, or copy the file/);
+			assert.match(error, /LOCKED: .* is in use by a process.*: stop it first, or copy the file/);
 		} finally {
 			closeSync(file);
 		}

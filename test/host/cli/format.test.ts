@@ -102,7 +102,7 @@ describe("balsa format", () => {
 		const flash = new NodeFlash(path);
 		const { code, error } = await format("1=127.0.0.1:7000", "--force");
 		assert.equal(code, 1);
-		assert.match(error, /^balsa: LOCKED: .*1\.flash is in use by process \d+: stop it first/);
+		assert.match(error, /^balsa: LOCKED: .*1\.flash is in use by a process.*: stop it first/);
 		flash.close();
 		assert.ok(before.equals(readFileSync(path)));
 		assert.equal((await format("1=127.0.0.1:7000", "--force")).code, 0);

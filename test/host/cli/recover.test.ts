@@ -47,7 +47,7 @@ describe("balsa recover: a majority is lost for good", () => {
 		const survivor = cluster.flash(2);
 		const locked = await recover(survivor, "--force", "--cluster-id", cluster.clusterId);
 		assert.equal(locked.code, 1);
-		assert.match(locked.error, /^balsa: LOCKED: .*2\.flash is in use by process \d+: stop it first/);
+		assert.match(locked.error, /^balsa: LOCKED: .*2\.flash is in use by a process.*: stop it first/);
 		for (const id of [1, 2, 3]) await cluster.end(id, "SIGKILL");
 		const old = readFileSync(survivor);
 		const shown = await recover(cluster.flash(1), survivor, cluster.flash(3));

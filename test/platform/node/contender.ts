@@ -1,5 +1,10 @@
-/** A process that competes for a file: `hold` keeps it until the process is killed, `rounds` takes it 25 times. */
+/**
+ * A process that competes for a file: `hold` keeps it until the process is killed, and `rounds` takes it 25 times. With
+ * `no-flock`, it holds the file on a system where no program is found.
+ */
+import processes from "node:child_process";
 import { closeSync, constants, rmSync, writeFileSync, writeSync } from "node:fs";
+import { syncBuiltinESMExports } from "node:module";
 import { openLocked } from "../../../platform/node/files/locked-file.ts";
 import { Refusal } from "../../../platform/node/refusal.ts";
 
@@ -15,7 +20,13 @@ function tryOpen(): number | undefined {
 	}
 }
 
-if (mode === "hold") {
+if (mode === "no-flock") {
+	const { spawnSync } = processes;
+	Object.assign(processes, { spawnSync: (program: string) => spawnSync(program, { env: { PATH: `${path}.none` } }) });
+	syncBuiltinESMExports();
+}
+
+if (mode !== "rounds") {
 	try {
 		openLocked(path, constants.O_RDWR);
 		writeSync(1, "held\n");

@@ -51,7 +51,7 @@ describe("flash in a file", () => {
 		for (const name of [path, join(folder, "other-name"), join(folder, "symbolic")])
 			assert.throws(() => new NodeFlash(name, OPTIONS), {
 				code: "LOCKED",
-				message: new RegExp(`^LOCKED: ${name} is in use by process ${process.pid}: stop it first`),
+				message: new RegExp(`^LOCKED: ${name} is in use by a process.*: stop it first`),
 			});
 		flash.close();
 		new NodeFlash(path, OPTIONS).close();

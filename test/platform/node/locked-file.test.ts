@@ -1,10 +1,9 @@
 import assert from "node:assert/strict";
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { pathWithoutLinux } from "../../../scripts/verify/test/other-system.ts";
 
 const CONTENDER = join(import.meta.dirname, "contender.ts");
 const UNSHARE = ["--pid", "--fork", "--mount-proc", "--kill-child=KILL"];
@@ -26,7 +25,9 @@ describe("the lock of a flash file", () => {
 	/** @param prefix words before `node`, for a process in another namespace */
 	function start(mode: string, prefix: readonly string[] = []): ChildProcess {
 		const words = [...prefix, process.execPath, CONTENDER, mode, path];
-		const child = spawn(words[0], words.slice(1), { stdio: ["ignore", "pipe", "inherit"] });
+		const child = spawn(words[0], words.slice(1), {
+			stdio: ["ignore", "pipe", mode === "no-flock" ? "pipe" : "inherit"],
+		});
 		children.push(child);
 		return child;
 	}
@@ -49,33 +50,23 @@ describe("the lock of a flash file", () => {
 		assert.deepEqual(wins, [25, 25, 25, 25, 25, 25]);
 	});
 
-	it("names its owner, and is free as soon as the owner is killed", async () => {
-		for (let round = 0; round < 3; round++) {
-			const owner = start("hold");
-			assert.equal(await lineOf(owner), "held");
-			const holder = existsSync("/proc/self") ? `process ${owner.pid}` : "another process.*";
-			assert.match(await lineOf(start("hold")), new RegExp(`^LOCKED: .* in use by ${holder}: stop it first`));
-			owner.kill("SIGKILL");
-			await once(owner, "exit");
-			const next = start("hold");
-			assert.equal(await lineOf(next), "held");
-			next.kill("SIGKILL");
-			await once(next, "exit");
-		}
+	it("is free as soon as its owner is killed, and needs no PATH", async () => {
+		const bare = ["/usr/bin/env", `PATH=${folder}`];
+		const owner = start("hold", bare);
+		assert.equal(await lineOf(owner), "held");
+		assert.match(await lineOf(start("hold")), /^LOCKED: .* is in use by a process.*: stop it first/);
+		owner.kill("SIGKILL");
+		await once(owner, "exit");
+		assert.equal(await lineOf(start("hold")), "held");
+		assert.match(await lineOf(start("hold", bare)), /^LOCKED/);
 	});
 
-	// Release 2337fb36 locks with flock(1), as a process with the usual PATH does.
-	for (const programs of [["perl"], []])
-		it(`is the same lock with a PATH that has ${programs[0] ?? "nothing"} in place of flock`, async () => {
-			const other = ["/usr/bin/env", `PATH=${pathWithoutLinux(join(folder, "path"), programs)}`];
-			const first = start("hold", other);
-			assert.equal(await lineOf(first), "held");
-			assert.match(await lineOf(start("hold")), /^LOCKED/);
-			first.kill("SIGKILL");
-			await once(first, "exit");
-			assert.equal(await lineOf(start("hold")), "held");
-			assert.match(await lineOf(start("hold", other)), /^LOCKED/);
-		});
+	it("is left out with a warning on a system without flock (needs Linux)", async () => {
+		const child = start("no-flock");
+		const warning = once(child.stderr!, "data");
+		assert.equal(await lineOf(child), "held");
+		assert.match(String(await warning), /^balsa: warning: flock is missing, so two processes could write .*flash/);
+	});
 
 	it("stays with the file when another file gets its name", async () => {
 		const owner = start("hold");
@@ -95,10 +86,7 @@ describe("the lock of a flash file", () => {
 		const owner = start("hold", ["unshare", ...UNSHARE]);
 		assert.equal(await lineOf(owner), "held");
 		// The process has the same number in both namespaces.
-		assert.match(
-			await lineOf(start("hold", ["unshare", ...UNSHARE])),
-			/^LOCKED: .*a process that is not seen from here/,
-		);
+		assert.match(await lineOf(start("hold", ["unshare", ...UNSHARE])), /^LOCKED/);
 		assert.match(await lineOf(start("hold")), /^LOCKED/);
 		owner.kill("SIGKILL");
 		await once(owner, "exit");

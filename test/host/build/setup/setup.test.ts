@@ -54,8 +54,8 @@ describe("setup", () => {
 		path = join(folder, "path");
 		mkdirSync(path);
 		// The set-up alone, as in a fresh clone, with a PATH that holds only the test's programs.
-		cpSync(join(ROOT, "host/build/setup"), join(folder, "host/build/setup"), { recursive: true });
-		cpSync(join(ROOT, "host/build/setup.mjs"), join(folder, "host/build/setup.mjs"));
+		for (const part of ["host/build/setup", "host/build/setup.mjs", "platform/node/files/lock.mjs"])
+			cpSync(join(ROOT, part), join(folder, part), { recursive: true });
 		writeFileSync(join(folder, "package-lock.json"), "{}");
 		symlinkSync(process.execPath, join(path, "node"));
 		link("sh", "rm", "mkdir", "mv", "sleep");
