@@ -9,19 +9,10 @@
  *             ├─ a burst ─┤         ├─ LASTING ─┤
  */
 import { bytesOf } from "../../core/client/recipes/names.ts";
-import { FIRMWARE_INCOMING, FIRMWARE_PHASE, PHASE_CONFIRMED } from "../../core/ports.ts";
+import { FIRMWARE_PHASE, PHASE_CONFIRMED } from "../../core/ports.ts";
 import type { Activity, Runtime } from "../runtime/runtime.ts";
 import { TokenBucket } from "../runtime/token-bucket.ts";
-import {
-	checksumOf,
-	NO_PIN,
-	readFaults,
-	runningImage,
-	type SavedFault,
-	SETTING,
-	WATCHDOG,
-	writeFaults,
-} from "./fault-setting.ts";
+import { checksumOf, NO_PIN, readFaults, type SavedFault, SETTING, WATCHDOG, writeFaults } from "./fault-setting.ts";
 import type { Outputs } from "./output.ts";
 import { ResetKey } from "./reset-key.ts";
 import { isOnTrial } from "./trial.ts";
@@ -76,11 +67,6 @@ function ownerOf({ name, pin, slot }: Fault, loads: readonly Load[]): Load | und
 		(named.length > 0 ? named : loads).find(({ outputs }) => outputs?.find(pin)) ??
 		named.find((load) => (load.slot ?? 0) === slot && mayHavePin(load))
 	);
-}
-
-/** A latch goes first, because only the first fault of a job gets a line. A program repeats the faults that pass. */
-function byAge(one: Fault, other: Fault): number {
-	return Number(!one.text) - Number(!other.text) || one.setMs - other.setMs;
 }
 
 export class SavedFaults implements Activity {
@@ -157,10 +143,9 @@ export class SavedFaults implements Activity {
 			this.change(all[at], text);
 		}
 		if (isKnown || text === undefined) return;
-		const { host, nowMs } = this.runtime;
-		const reader = all[0]?.reader ?? runningImage(host);
+		const { nowMs } = this.runtime;
 		const whose = { owner: load, name: checksumOf(load.name), slot: load.slot ?? 0, pin: pinOf(load) };
-		all.push({ ...whose, cause, reader, text, saved: text, inherited: undefined, setMs: nowMs, changedMs: nowMs });
+		all.push({ ...whose, cause, text, saved: text, inherited: undefined, setMs: nowMs, changedMs: nowMs });
 		this.write();
 	}
 
@@ -199,7 +184,7 @@ export class SavedFaults implements Activity {
 	private write(): void {
 		const { runtime } = this;
 		if (this.isConfirmed) this.isTentative = false;
-		const isSaved = writeFaults(runtime.host, this.all.slice().sort(byAge), this.isTentative);
+		const isSaved = writeFaults(runtime.host, this.all, this.isTentative);
 		if (!isSaved && this.retryMs === Infinity)
 			runtime.host.print(
 				"the settings have no room for the faults of the jobs, so a restart would undo the last change",
@@ -215,14 +200,10 @@ export class SavedFaults implements Activity {
 
 	turn(nowMs: number): number {
 		const { all } = this;
-		const incoming = this.runtime.host.firmware?.state(FIRMWARE_INCOMING);
-		let mustWrite = nowMs >= this.retryMs || (this.isTentative && this.isConfirmed);
+		const mustWrite = nowMs >= this.retryMs || (this.isTentative && this.isConfirmed);
 		for (let at = 0; at < all.length; at++) {
 			const fault = all[at];
 			if (fault.text !== fault.saved && nowMs >= fault.changedMs + LASTING_MS) this.save(fault);
-			if (!incoming || fault.reader === incoming) continue;
-			fault.reader = incoming;
-			mustWrite = true;
 		}
 		if (mustWrite) this.write();
 		if (this.runtime.side.isMember) this.lookForReset();

@@ -22,17 +22,29 @@ describe("the saved faults", () => {
 	const textsIn = (image: number) => boot(image).all.map(({ text }) => text);
 
 	it("lose only what began under a confirmed image that is given up, and only once another image boots", () => {
-		const line = `1 ${checksumOf(PUMP.name)} jammed`;
-		setting = line;
+		setting = `1 ${checksumOf(PUMP.name)} jammed`;
 		const faults = boot(2);
 		faults.set(PUMP, "", "no sensor");
 		faults.set(PUMP, "bus", "no bus");
 		faults.refuseImage();
 		const refused = setting;
-		assert.deepEqual(refused.split("\n").slice(1), [line]);
 		assert.deepEqual(textsIn(1), ["jammed"]);
 		setting = refused;
 		assert.deepEqual([2, 3].map(textsIn), Array(2).fill(["no sensor", "no bus"]));
+	});
+
+	it("are read from the rows and lines of 0.9.0, and then saved as rows alone", () => {
+		setting =
+			'[222,0,[[2175060653,0,4,"seal",111,53918],[2175060653,0,4,"bus",111,"no bus"]]]\n111 2175060653 the seal leaks';
+		assert.deepEqual(textsIn(3), ["the seal leaks", "no bus"]);
+		assert.equal(setting, '[3,0,[[2175060653,0,4,"seal",0,"the seal leaks"],[2175060653,0,4,"bus",0,"no bus"]]]');
+	});
+
+	it("keep each character of a text", () => {
+		const text = 'the "seal" \\ leaks\t\0 at 5 °C 💧';
+		setting = "";
+		boot(1).set(PUMP, "", text);
+		assert.deepEqual(textsIn(1), [text]);
 	});
 
 	it("keep the lines of each earlier image, because the last one may have been refused", () => {

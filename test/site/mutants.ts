@@ -346,7 +346,11 @@ export const MACHINE_MUTANTS: readonly {
 	},
 ];
 
-export const FORGOTTEN_FAULT: Edit = { in: "SavedFaults.write", find: "this.all.slice().sort(byAge)", replace: "[]" };
+export const FORGOTTEN_FAULT: Edit = {
+	in: "SavedFaults.write",
+	find: "writeFaults(runtime.host, this.all, this.isTentative)",
+	replace: "writeFaults(runtime.host, [], this.isTentative)",
+};
 
 /** @param use gets the root of a copy of the firmware's sources that has the mistake */
 export async function withMutant(edit: Edit, use: (sources: string) => Promise<void>): Promise<void> {
