@@ -34,8 +34,7 @@ export async function updateNotes(
 }
 
 /**
- * Raises the cluster before its first board gets an image. Below the base level, boards of the previous release misread
- * the reports of updated ones, and post alarms twice or end them falsely.
+ * Raises the cluster before its first board gets an image, so that each trial runs at the level that the image will keep.
  * @returns why that has failed, or undefined
  */
 export async function raiseToBase(client: BalsaClient, timeoutMs: number): Promise<CommandFailure | undefined> {
@@ -46,4 +45,13 @@ export async function raiseToBase(client: BalsaClient, timeoutMs: number): Promi
 		if (error instanceof CommandFailure) return error;
 		throw error;
 	}
+}
+
+/**
+ * Asks each member which level it speaks at most. The cluster's level does not tell, because it may lag behind them all.
+ * @returns the members that answer, and run a release before the previous one
+ */
+export async function outdatedMembers(client: BalsaClient, members: readonly number[], timeoutMs: number) {
+	const answers = await Promise.all(members.map((id) => client.peers(id, timeoutMs)));
+	return members.filter((id, at) => answers[at].peers.some((peer) => peer.id === id && peer.level < BASE_LEVEL));
 }

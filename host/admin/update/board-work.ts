@@ -43,7 +43,7 @@ export function faultLine({ text, title }: TaskFault): string {
 /** All that a board has reported with one image. A program may open a job late, and a fault may come and go. */
 class History {
 	readonly faults: TaskFault[] = [];
-	/** By title: the pins of a task. There are none if the firmware does not tell them, or the program drives plain pins. */
+	/** By title: the pins of a task. There are none if the program drives plain pins. */
 	readonly pins = new Map<string, Set<number>>();
 	/** A task's title and the words of an error of its `onStart`. */
 	readonly failures = new Set<string>();

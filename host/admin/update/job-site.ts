@@ -5,8 +5,7 @@ import { RESETS } from "../../../core/text/resets.ts";
 import { METRIC_RESET_REASON } from "../../../core/wire/records.ts";
 import type { BalsaClient } from "../../../platform/node/client/client.ts";
 import { nextKey } from "../../../platform/node/client/data.ts";
-import { readProblems } from "../../../platform/node/client/problems.ts";
-import { readJobs, readProgramFailure, readWork, type Work } from "../../../platform/node/client/records.ts";
+import { readProgramFailure } from "../../../platform/node/client/records.ts";
 import { errorLine } from "../program-problems.ts";
 
 /** Time limit of one question. */
@@ -15,19 +14,6 @@ export const ASK_MS = 1000;
 const CRASHES = ["PROGRAM_CRASHED", "PROGRAM_LEFT_OUT"];
 /** As in firmware/board/crashes.ts. */
 const CRASH_RESETS = /software|panic|watchdog|lock-up/;
-
-/** @returns undefined if the member does not answer */
-export async function workOf({ connection }: BalsaClient, id: number): Promise<readonly Work[] | undefined> {
-	const work = await readWork(connection, id, ASK_MS);
-	if (work !== null) return work;
-	// Firmware of 0.8.0 tells no pins, and has its faults only among its problems.
-	const [jobs, problems] = await Promise.all([readJobs(connection, id, ASK_MS), readProblems(connection, id, ASK_MS)]);
-	const faultsOf = (job: Buffer) =>
-		problems
-			.filter(({ code, name }) => code === "JOB_FAULT" && name === String(job))
-			.map(({ text }) => ({ cause: "", text, isNew: true }));
-	return jobs?.map((job) => ({ ...job, isHeld: false, pins: [], faults: faultsOf(job.name) }));
-}
 
 /**
  * Reads a job's queue from the store, which also shows the processes that are no members.

@@ -17,10 +17,10 @@
 import { BAD_REQUEST, DONE } from "../../../core/reasons.ts";
 import { UPDATE_LOOK } from "../../../core/wire/client-messages.ts";
 import type { BalsaClient } from "../../../platform/node/client/client.ts";
-import { readJobs } from "../../../platform/node/client/records.ts";
+import { readJobs, readWork } from "../../../platform/node/client/records.ts";
 import { errorLine } from "../program-problems.ts";
 import { BoardWork, faultLine, isSameFault, type Task, type TaskFault } from "./board-work.ts";
-import { ASK_MS, crashOf, waitersOf, workOf } from "./job-site.ts";
+import { ASK_MS, crashOf, waitersOf } from "./job-site.ts";
 import { JobTrial } from "./job-trial.ts";
 
 /** A sensor may need so long after a boot, and the old boards may need so long to notice a dry well too. */
@@ -32,7 +32,7 @@ const RENAMED_MS = 10_000;
 /** A doubt that returns within this time is the same doubt, as when a watchdog is fed too seldom. */
 const RETURNS_MS = 5000;
 
-export const CORRECT = "Correct the program, or keep it anyway with --accept-errors";
+const CORRECT = "Correct the program, or keep it anyway with --accept-errors";
 const RENAME =
 	"To rename a job or move its pin, first update all boards to a program without it, and then to the new one";
 
@@ -120,7 +120,7 @@ export class JobWatch {
 	}
 
 	async #askBoard(board: BoardWork): Promise<void> {
-		const work = await workOf(this.#client, board.id);
+		const work = await readWork(this.#client.connection, board.id, ASK_MS);
 		// This question comes last, so that the work of an old image that has just returned is not taken for the new one's.
 		const answer = work && (await this.#client.update(board.id, { step: UPDATE_LOOK }, ASK_MS));
 		// A process has no slots, and refuses the question.

@@ -23,16 +23,13 @@ import { CommandFailure, EXIT_UNKNOWN, failureOf, refused } from "../../terminal
 import { errorLine } from "../program-problems.ts";
 import { type Image, imageName } from "./image.ts";
 import { ASK_MS, bootOf } from "./job-site.ts";
-import { CORRECT, type JobWatch, type Refusal } from "./job-watch.ts";
-import { isMistake } from "./verdict.ts";
+import type { JobWatch, Refusal } from "./job-watch.ts";
 
 export interface UpdateOptions {
 	/** Time limit of each wait. */
 	readonly timeoutMs: number;
 	/** How long a member that has caught up stays on trial, so that its application can declare the image unhealthy. */
 	readonly trialMs: number;
-	/** True to confirm an image although its program has ended with an error. */
-	readonly acceptsErrors: boolean;
 	/** True if the command updates no member after this one. */
 	readonly isLast: boolean;
 	/** Only for an image with a program. */
@@ -231,7 +228,7 @@ export class MemberUpdate {
 
 	/** @returns false as soon as the member has returned to its old image */
 	async #keepsImage(latestMs: number): Promise<boolean> {
-		const { acceptsErrors, isLast, jobs, stage } = this.#options;
+		const { isLast, jobs, stage } = this.#options;
 		const trialMs = Math.min(this.#options.trialMs, latestMs - performance.now());
 		const endMs = Math.min(latestMs, performance.now() + Math.max(trialMs, jobs?.hasWork ? SETTLE_MS : 0));
 		let isProlonged = false;
@@ -242,10 +239,9 @@ export class MemberUpdate {
 			const failure = await readProgramFailure(this.#client.connection, this.#id, ASK_MS);
 			// This question comes last, so that a failure of the old image is not taken for one of the new.
 			if ((await this.#booted()).running !== this.#image.id) return false;
-			const refusal = (acceptsErrors ? undefined : this.#mistakeOf(failure)) ?? finding?.refusal;
-			if (refusal) {
+			if (finding?.refusal) {
 				await this.#reject(this.#image.id);
-				throw this.#refusal(refusal);
+				throw this.#refusal(finding.refusal);
 			}
 			// A member that never answers ends its trial by itself.
 			if (failure === undefined || performance.now() < endMs) continue;
@@ -253,13 +249,6 @@ export class MemberUpdate {
 			if (!isProlonged) stage("stays on trial, to see whether the jobs run with the new image");
 			isProlonged = true;
 		}
-	}
-
-	/** With firmware of 0.8.0, a mistake in an async main function is no crash. */
-	#mistakeOf(failure: ProgramFailure | null | undefined): Refusal | undefined {
-		if (failure?.name !== "PROGRAM_ENDED" || !isMistake(failure.error)) return undefined;
-		const text = `the new program has ended with an error on member ${this.#id}: ${errorLine(failure)}`;
-		return { text, advice: CORRECT };
 	}
 
 	#keep(failure: ProgramFailure | null): true {

@@ -1,9 +1,7 @@
-/** The natives of updates on a simulated board, together with the verdict that `balsa update` would give on its trial. */
+/** The natives of updates on a simulated board, and the questions that `balsa update` would ask during its trial. */
 import { FIRMWARE_PHASE, PHASE_CONFIRMED, PHASE_ON_TRIAL } from "../../../core/ports.ts";
-import { PROGRAM_ENDED } from "../../../core/wire/records.ts";
 import type { Supervisor } from "../../../firmware/application/supervisor.ts";
 import type { Timers } from "../../../platform/simulated/timers.ts";
-import { isMistake, TRIAL_SECONDS } from "../../admin/update/verdict.ts";
 
 /** As platform/native/update.c waits before a restart, and for the confirmation of an image. */
 const RESTART_MS = 100;
@@ -18,17 +16,12 @@ export function updateNatives(
 	restart: () => void,
 	globals: Record<string, unknown>,
 ) {
-	const hasMistake = () => {
-		const { failure } = globals["balsaSupervisor"] as Supervisor;
-		return failure?.kind === PROGRAM_ENDED && isMistake(failure.error);
-	};
 	return {
 		state: (which: number) => (which === FIRMWARE_PHASE && isOnTrial ? PHASE_ON_TRIAL : PHASE_CONFIRMED),
 		restart: () => void timers.set(restart, RESTART_MS),
 		limitTrial() {
 			if (!isOnTrial) return;
 			timers.set(() => (globals["balsaSupervisor"] as Supervisor)["runtime"]?.jobReport(), LOOK_MS, LOOK_MS);
-			timers.set(() => hasMistake() && restart(), 1000 * TRIAL_SECONDS);
 			timers.set(() => globals["balsa"] ?? restart(), TRIAL_MS_MAX);
 		},
 	};

@@ -151,7 +151,7 @@ export async function readProgramFailure(connection: Connection, member: number,
 }
 
 /**
- * Asks a member for the jobs of its program. A member without a program, or with firmware that cannot tell, has none.
+ * Asks a member for the jobs of its program. A member without a program has none.
  * @returns undefined if the member does not answer
  */
 export async function readJobs(connection: Connection, member: number, timeoutMs?: number) {
@@ -160,16 +160,15 @@ export async function readJobs(connection: Connection, member: number, timeoutMs
 }
 
 /**
- * Asks a member for its jobs and outputs, in as many pages as they need.
- * @returns null if it has no program, or firmware that cannot tell; undefined if it does not answer, or if its rows have
- * changed between two pages
+ * Asks a member for its jobs and outputs, in as many pages as they need. A member without a program has none.
+ * @returns undefined if it does not answer, or if its rows have changed between two pages
  */
 export async function readWork(connection: Connection, member: number, timeoutMs?: number) {
 	const work: (Work & { faults: Fault[] })[] = [];
 	for (let rows = 0, total: number | undefined; rows !== total && rows <= 0xff;) {
 		const rest = await ask(connection, member, OPERATION_RECORDS, RECORD_WORK + rows, timeoutMs);
 		if (rest === undefined) return undefined;
-		if (rest.length === 0) return null;
+		if (rest.length === 0) return [];
 		total ??= rest[0];
 		if (rest.shift() !== total) return undefined;
 		const before = rows;
