@@ -33,7 +33,7 @@ export interface State {
 	readonly unheard?: readonly number[];
 	/**
 	 * So long after the request, the board knew that the leader had heard each other member within three seconds. It is
-	 * missing if the board has waited for that in vain. A board of 0.8.0 sends neither this field nor `unheard`.
+	 * missing if the board has waited for that in vain.
 	 */
 	readonly waitedMs?: number;
 	/** True just after a boot or an outage. The record of an output may then say "on", although its pin has long been off. */
@@ -59,8 +59,8 @@ export interface State {
 /** The state that a board reports while it has no leader, and so cannot ask the other boards. */
 export interface LoneState {
 	readonly board: { readonly id: number; readonly name?: string };
-	/** The members that the board last knew of. A board of 0.8.0 does not send them. */
-	readonly members?: State["members"];
+	/** The members that the board last knew of. */
+	readonly members: State["members"];
 	/** The board's own problems, and the problems of the site. */
 	readonly problems: readonly Problem[];
 	/** The jobs that the board runs. `title` is the display name of the first entity that is declared for the job. */

@@ -2,7 +2,7 @@
 import { compare } from "../../core/bytes.ts";
 import { SHARING } from "../../core/client/keys.ts";
 import { bytesOf } from "../../core/client/recipes/names.ts";
-import { BAD_REQUEST, DONE, LEVEL_NOT_SPOKEN } from "../../core/reasons.ts";
+import { BAD_REQUEST, DONE } from "../../core/reasons.ts";
 import { decodeReport, encodeReport, MARK_BYTES, NAME_BYTES_MAX } from "../../core/text/problem-report.ts";
 import {
 	ALARM_BYTES_MAX,
@@ -365,9 +365,7 @@ export class ProblemList implements Reader {
 
 	read(reason: number, bytes: Uint8Array, offset: number, length: number): void {
 		const { host, nowMs } = this.runtime;
-		// A leader of the previous release may refuse to relay until its cluster is raised. That still proves a majority,
-		// so it counts as an empty answer.
-		const isRefused = reason !== DONE && reason !== LEVEL_NOT_SPOKEN && hasJoined(host);
+		const isRefused = reason !== DONE && hasJoined(host);
 		this.isDisowned = isRefused && reason === BAD_REQUEST;
 		if (this.isRemoved && this.hasMajority) this.loseMajority();
 		if (this.isRemoved || isRefused) return;

@@ -10,7 +10,7 @@
  */
 import type { Call } from "../../core/client/call.ts";
 import type { Client } from "../../core/client/client.ts";
-import { DONE, LEVEL_NOT_SPOKEN } from "../../core/reasons.ts";
+import { DONE } from "../../core/reasons.ts";
 import { encodeReport } from "../../core/text/problem-report.ts";
 import { OPERATION_PROBLEMS } from "../../core/wire/client-messages.ts";
 import { type Finding, type Problem, RECORD_BYTES_MAX, RELAYED_BYTES_MAX } from "../../core/wire/problems.ts";
@@ -179,7 +179,7 @@ export class Reporter extends RelayRequest implements Activity {
 	end(reason: number, call: Call | null): void {
 		const { nowMs } = this.runtime;
 		this.dueMs = (call?.sentMs ?? nowMs) + REPEAT_MS;
-		if (call === null || !(reason === DONE || reason === LEVEL_NOT_SPOKEN || isLasting(reason))) return;
+		if (call === null || !(reason === DONE || isLasting(reason))) return;
 		this.delivered = this.sent;
 		this.reader?.read(reason, call.answer, call.answerOffset, reason === DONE ? call.answerLength : 0);
 	}

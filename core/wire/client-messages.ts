@@ -162,7 +162,7 @@ export const UPDATE_WRITE = 2;
 export const UPDATE_INSTALL = 3;
 export const UPDATE_CONFIRM = 4;
 export const UPDATE_REJECT = 5;
-/** Returns from a confirmed image to the one before it. Firmware of 0.8.0 answers BAD_REQUEST. */
+/** Returns from a confirmed image to the one before it. */
 export const UPDATE_REVERT = 6;
 /**
  * READ_REQUEST, confirmed as a linearizable read and not logged: gives a lease its full time again. The revision is the

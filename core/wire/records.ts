@@ -75,11 +75,11 @@ export const ERROR_LENGTH_MAX = 200;
 
 /** The boot before this one was the trial of another image. The error, if there is one, is that image's. */
 export const PROGRAM_ROLLED_BACK = 1;
-/** Nobody has caught the error of a full store. Boards of 0.8.0 report any uncaught rejection in this way. */
+/** Nobody has caught the error of a full store. */
 export const PROGRAM_ERROR = 2;
 /** The boot before this one ended with a crash. */
 export const PROGRAM_CRASHED = 3;
-/** An outage or a full store has ended the program's top level or its default export. On 0.8.0, any error may have. */
+/** An outage or a full store has ended the program's top level or its default export. */
 export const PROGRAM_ENDED = 4;
 export const PROGRAM_LEFT_OUT = 5;
 
@@ -91,12 +91,12 @@ export const RECORD_JOBS = 0xfffe;
 
 /**
  * RECORDS with this limit, plus the number of rows to skip: the jobs with their pins and faults, and the board's own outputs.
- * The answer is empty if there is no program, and from firmware of 0.8.0.
+ * The answer is empty if there is no program.
  */
 export const RECORD_WORK = 0xfc00;
 
 /**
  * RECORDS with this limit: the problems of the program beside the node, as the bytes of a report (problems.ts). The answer
- * is empty if there are none, and from older firmware.
+ * is empty if there are none.
  */
 export const RECORD_PROBLEMS = 0xfffd;

@@ -43,10 +43,7 @@ async function outcomeOf(client: BalsaClient, member: number, job: JobState): Pr
 	}
 	if (!queue.some(isOwn)) return stays("it is a share, which drives that board's own load", true);
 	if (queue.every(isOwn)) return stays("it has no standby", true);
-	return stays(
-		"no standby has taken it over yet. It moves when one can, unless the member runs release 0.8.0 or older",
-		false,
-	);
+	return stays("no standby has taken it over yet. It moves when one can", false);
 }
 
 /** Waits until the job has moved, or is known to stay. @returns a line that says which */

@@ -101,13 +101,8 @@ export class Rival {
 	#refusalBy(other: string): CommandFailure | undefined {
 		const { cluster, replacedCluster, topics } = this.#options;
 		if (other === cluster || other === replacedCluster) return undefined;
-		const { base } = topics;
-		if (parseClusterId(other) === undefined)
-			return refused(
-				`TOPIC_TAKEN: a bridge of an earlier release serves ${base}/ at this broker, perhaps for another cluster; update that bridge first, or give this one its own --topic`,
-			);
 		return refused(
-			`TOPIC_TAKEN: ${base}/ at this broker belongs to the cluster ${other}; give this bridge its own --topic. If this cluster replaces that one, as after a restore, add --replace-cluster ${other}`,
+			`TOPIC_TAKEN: ${topics.base}/ at this broker belongs to the cluster ${other}; give this bridge its own --topic. If this cluster replaces that one, as after a restore, add --replace-cluster ${other}`,
 		);
 	}
 }

@@ -103,7 +103,7 @@ const EXPLANATIONS: { readonly [name: string]: string } = Object.freeze({
 	OTHER_LIMITS:
 		"the member has other limits than the others, so it refuses to serve; ask another, and give it the others' build. Formatting erases a member's keys, so copy its flash before you change its profile with `balsa format --profile`",
 	OTHER_MEMBERS:
-		"the member was formatted with other members or timeouts than the others, or by another release, so it refuses to serve; ask another. Formatting erases a member's keys, so if it has ever served, stop it and copy its flash first. Then format it with the others' --peers, and with --level 3 if Balsa 0.8.0 has formatted them",
+		"the member was formatted with other members or timeouts than the others, or by another release, so it refuses to serve; ask another. Formatting erases a member's keys, so if it has ever served, stop it and copy its flash first. Then format it with the others' --peers, --timeouts and --level",
 	STATE_DIFFERS:
 		"the member's state differs from that of most members, so it refuses to serve until it is repaired; ask another, and see `balsa status`",
 	OTHER_KEY:

@@ -10,7 +10,6 @@ import { findUnchecked, INSTALL_IDF } from "../../host/build/moddable/release.ts
 import { manifestOf, type Variant } from "../../host/build/moddable/sdkconfig.ts";
 import { interpreterOption, targetCommand, valuesArgument } from "../../host/build/moddable/target-command.ts";
 import { FLASH_BAUD, prepareEspIdf, shellPrefix } from "../../host/build/moddable/tools.ts";
-import { checkValues } from "../../host/build/moddable/values.ts";
 import { BUILD, ROOT } from "../../host/paths.ts";
 
 const command = targetCommand(
@@ -29,7 +28,6 @@ async function build(sdk: string, scratch: string): Promise<number> {
 	const unchecked = findUnchecked(sdk);
 	if (unchecked !== undefined && translated) throw new BuildFailed(unchecked);
 	const order = { ...options, target, values, manifest: join(ROOT, manifestOf(options)), warn: console.error };
-	checkValues(order);
 	const kind = (translated && "translated") || (interpreter && "interpreter");
 	const words = [basename(target), profile === "F" && "f", kind, flash && `${flash}mb`];
 	const folder = join(BUILD, "esp32", words.filter(Boolean).join("-"));

@@ -16,7 +16,6 @@ import {
 	valuesArgument,
 } from "../../build/moddable/target-command.ts";
 import { buildTools, FLASH_BAUD, flashTools, shellPrefix } from "../../build/moddable/tools.ts";
-import { checkValues } from "../../build/moddable/values.ts";
 import { targetIn } from "../../build/project.ts";
 import { readJson } from "../../system/text-file.ts";
 import { refused, usage } from "../../terminal/exit.ts";
@@ -57,7 +56,6 @@ async function build(words: string[], options: BuildOptions, output: Output): Pr
 	if (/\s/.test(manifest))
 		throw refused(`BAD_PATH: the SDK's makefile cannot take the space in "${process.cwd()}": move the project`);
 	const order = { ...options, manifest, target, values, warn: (line: string) => output.error(line) };
-	checkValues(order);
 	const profile = layoutOf(order);
 	const { environment, sdk } = buildTools(process.cwd(), !options.check);
 	const scratch = mkdtempSync(join(tmpdir(), "balsa-moddable-"));

@@ -15,7 +15,6 @@ import { pathWithoutLinux } from "../../../scripts/verify/test/other-system.ts";
 import { builtFiles } from "./moddable/esp-idf-files.ts";
 
 const BOARD = `stand-in-${process.pid}`;
-const KEY = "ab".repeat(32);
 const FOLDER = join(BUILD, "esp32", BOARD);
 const PLAIN_FOLDER = `${FOLDER}-interpreter`;
 /**
@@ -99,12 +98,6 @@ describe("the builds for an ESP32", () => {
 			assert.deepEqual([status, stdout], [3, ""]);
 			assert.ok(stderr.startsWith(`NO_SDK: $${name} `), stderr);
 		}
-	});
-
-	it("refuses the values of a cluster, and does not print the key", () => {
-		const { status, stderr, stdout } = build({}, "ssid=barn", "members=1=192.168.1.11", `key=${KEY}`);
-		assert.match(`${status} ${stdout}${stderr}`, /^1 CLUSTER_IN_BUILD: .*Remove members, key from .*`balsa adopt`/);
-		assert.ok(!stderr.includes(KEY));
 	});
 
 	it("gives a C6 its flags, prints the sizes, and leaves the files to flash", () => {
@@ -305,33 +298,6 @@ describe("the builds for an ESP32", () => {
 			}
 			const enough = balsa(`${BUILD_IT} --print`, { PATH, STACK: "576" });
 			assert.deepEqual([enough.status, enough.stderr], [0, ""]);
-		});
-
-		it("refuse the values of a cluster in a member's firmware, and do not print the key", () => {
-			const PATH = pathWithoutLinux(join(sdks, "path"), ["git", "mkdir"]);
-			for (const name of ["cmake", "idf.py", "make", "ninja"]) write(`path/${name}`, "");
-			const printed = (name: string, fields: object, values = "") => {
-				write(
-					"project/manifest.json",
-					JSON.stringify({ include: join(ROOT, `firmware/manifests/manifest-${name}.json`), ...fields }),
-				);
-				const { status, stderr, stdout } = balsa(`${BUILD_IT}${values} --print`, { PATH });
-				assert.ok(!(stdout + stderr).includes(KEY));
-				return `${status} ${stdout}${stderr}`;
-			};
-			const refusal = (names: string) => new RegExp(`^1 .*CLUSTER_IN_BUILD: .*Remove ${names} from .*balsa adopt`, "s");
-			assert.match(
-				printed("application", {}, ` members=2=192.168.1.12 node=2 key=${KEY}`),
-				refusal("members, node, key"),
-			);
-			const config = { cluster: "5d1c0a7be2f94c36", members: "1=192.168.1.11" };
-			assert.match(printed("application", { config }), refusal("cluster, members"));
-			assert.match(printed("application", { platforms: { esp32: { config } } }), refusal("cluster, members"));
-			assert.match(
-				printed("application", { config: { key: "of the program", clusterLevel: "3" } }, " ssid=barn"),
-				/^0 .*ssid.*\n$/,
-			);
-			assert.match(printed("library", { config }), /^0 /);
 		});
 
 		it("take the target from the manifest, unless the command names one", () => {

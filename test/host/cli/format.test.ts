@@ -3,8 +3,6 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { HIGHEST_LEVEL } from "../../../core/level.ts";
-import { OTHER_MEMBERS } from "../../../core/reasons.ts";
-import { explanationOf } from "../../../host/terminal/exit.ts";
 import { NodeFlash } from "../../../platform/node/drivers/flash.ts";
 import { makeSecretFile } from "../../../platform/node/files/secret-file.ts";
 import { type Outcome, runCommand } from "./in-process.ts";
@@ -80,14 +78,13 @@ describe("balsa format", () => {
 		assert.notEqual(await fingerprint("1=10.0.0.1:1"), await fingerprint("1=10.0.0.1:1", "--timeouts", "hosts"));
 	});
 
-	it("gives the highest level, and a member that the others refuse names the level of 0.8.0", async () => {
+	it("gives the highest level by default", async () => {
 		const fingerprint = async (...more: string[]) =>
 			/fingerprint (\w+): it and the cluster id must be the same on all\n$/.exec(
 				(await format("1=127.0.0.1:1", "--force", ...more)).out,
 			)![1];
 		assert.equal(await fingerprint(), await fingerprint("--level", `${HIGHEST_LEVEL}`));
 		assert.notEqual(await fingerprint(), await fingerprint("--level", "3"));
-		assert.match(explanationOf(OTHER_MEMBERS) ?? "", /--level 3 if Balsa 0\.8\.0/);
 	});
 
 	it("accepts a host name with an underscore", async () => {

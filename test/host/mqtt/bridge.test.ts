@@ -306,14 +306,6 @@ const [, ENTITIES] = /```json\n(.*?)```/s.exec(readFileSync(join(ROOT, "docs/pag
 		await kill(restored);
 	});
 
-	it("does not stand by for a bridge that names no cluster", async () => {
-		const old = await broker.client();
-		old.on("message", (topic, payload) => `${payload}` === "ping" && old.publish(topic, "pong"));
-		await old.subscribeAsync("old/bridge");
-		await broker.publish("old/status", "online", true);
-		await isRefused(startAt("old", "--prefix", "pump/"), "earlier release");
-	});
-
 	it("asks before it takes topics that the broker has forgotten, because their bridge may be about to return", async () => {
 		const owner = await broker.client({ protocolVersion: 5 });
 		const properties = { userProperties: { cluster: "0ba15a00000000ba" } };

@@ -193,7 +193,6 @@ describe("what the boards' page makes of a state", () => {
 		assert.deepEqual(shown("board 2", { waitedMs: 0, unheard: [] }, 3000), unknown);
 		assert.deepEqual(shown("board 2", { waitedMs: 1000, unheard: [] }, 3000), well);
 		assert.deepEqual(shown("board 2", { unheard: [] }), unknown);
-		assert.deepEqual(shown("board 2", {}), unknown, "the state of a board of 0.8.0");
 	});
 
 	it("does not call an output running whose start is only announced", () => {
@@ -214,8 +213,8 @@ describe("what the boards' page makes of a state", () => {
 	});
 
 	it("calls a board silent without a majority only if each board that answers has said which one it is", () => {
-		const states = [{ board: { id: 2 }, problems: [], jobs: [] }];
-		const statesOf = (isWhole: boolean) => IDS.map((id) => stateOf(id, loneSite({ states, isWhole }, BOARDS.boards)));
+		const states = [{ board: { id: 2 }, members: IDS.map((id) => ({ id, address: "" })), problems: [], jobs: [] }];
+		const statesOf = (isWhole: boolean) => IDS.map((id) => stateOf(id, loneSite({ states, isWhole })));
 		assert.deepEqual(statesOf(true), ["no answer", "waits for the others", "no answer"]);
 		assert.deepEqual(statesOf(false), [undefined, "waits for the others", undefined]);
 	});

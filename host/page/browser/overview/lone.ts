@@ -14,9 +14,9 @@ export interface Outage {
 
 const titleOf = ({ name, title }: LoneState["jobs"][number]) => title ?? `“${visible(name)}”`;
 
-/** @param known the members in the last state with a majority. A board of 0.8.0 names no others without one */
+/** @param known the members in the last state with a majority, for when no board has told its own */
 export function loneSite({ isWhole, states }: Outage, known: readonly BoardRow[] = []): Site {
-	const members = [...(states.find((state) => state.members)?.members ?? known), ...states.map(({ board }) => board)];
+	const members = [...(states[0]?.members ?? known), ...states.map(({ board }) => board)];
 	const boards = [...new Map(members.map((board) => [board.id, board])).values()].sort((a, b) => a.id - b.id);
 	const answers = boards.flatMap(({ id }) => {
 		if (states.some(({ board }) => board.id === id)) return problemOf("NO_LEADER", id);
