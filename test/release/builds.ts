@@ -1,18 +1,20 @@
 /** The `balsa` command of today's code, and that of a release from the repository's history. */
 import { execFileSync, spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, mkdtempSync, realpathSync, renameSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempDisposableSync, realpathSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
+import { build } from "esbuild";
+import { beside, FOR_NODE } from "../../host/build/for-node.mjs";
 import { setUpModules } from "../../host/build/setup/modules.mjs";
 import type { main } from "../../host/cli/main.ts";
 import { firstSeed } from "../cases.ts";
-import { LAST_RELEASE, type Release } from "../stored/releases.ts";
+import { LAST_RELEASE, RELEASES, type Release } from "../stored/releases.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
 const FOLDER = join(ROOT, "build", "releases");
 
-/** The levels at which a cluster of the previous release is updated: its lowest, its default and its highest. */
-export const LEVELS = [1, 3, LAST_RELEASE.level];
+/** The levels at which a cluster of the previous release is updated: its base level, and its highest. */
+export const LEVELS = [...new Set(RELEASES.slice(-2).map(({ level }) => level))];
 
 /** @returns a number that changes with today's code. Sweeps begin there */
 export function todaysSeed(): number {
@@ -56,14 +58,13 @@ export function checkOut(commit: string): string {
 	if (!existsSync(root)) {
 		mkdirSync(FOLDER, { recursive: true });
 		// An interrupted run must not leave half of the sources under that name.
-		const draft = mkdtempSync(`${root}-`);
+		using draft = mkdtempDisposableSync(`${root}-`);
 		const input = execFileSync("git", ["archive", commit], { cwd: ROOT, maxBuffer: Infinity });
-		execFileSync("tar", ["-xf", "-", "-C", draft], { input });
-		setUpModules(draft, false);
+		execFileSync("tar", ["-xf", "-", "-C", draft.path], { input });
+		setUpModules(draft.path, false);
 		try {
-			renameSync(draft, root);
+			renameSync(draft.path, root);
 		} catch (error) {
-			rmSync(draft, { recursive: true });
 			// Another process may have been faster.
 			if (!existsSync(root)) throw error;
 		}
@@ -71,11 +72,29 @@ export function checkOut(commit: string): string {
 	return root;
 }
 
-/** @param release undefined for today's code */
-export function rootOf(release: Release | undefined): string {
-	return release === undefined ? ROOT : checkOut(release.commit);
+export function releasedBuild(): Promise<Build> {
+	return buildIn(checkOut(LAST_RELEASE.commit));
 }
 
-export function releasedBuild({ commit }: Release): Promise<Build> {
-	return buildIn(checkOut(commit));
+/**
+ * Runs modules of the previous release from a bundle, because Node.js cannot follow imports that lack their suffix.
+ * @param paths from its root
+ * @returns the exports of them all
+ */
+export async function releasedModules(...paths: string[]) {
+	const root = checkOut(LAST_RELEASE.commit);
+	using folder = mkdtempDisposableSync(join(root, "bundle-"));
+	const outfile = join(folder.path, "modules.mjs");
+	const jsonc = "jsonc-parser/lib/esm/main.js";
+	await build({
+		...FOR_NODE,
+		stdin: { contents: paths.map((path) => `export * from "./${path}";`).join(""), resolveDir: root },
+		absWorkingDir: root,
+		outfile,
+		packages: "external",
+		alias: { [jsonc]: join(root, "node_modules", jsonc) },
+		define: { "import.meta.main": "false" },
+		plugins: [beside(folder.path)],
+	});
+	return await import(outfile);
 }

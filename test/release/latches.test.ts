@@ -65,17 +65,17 @@ describe("a latched fault in an update", function () {
 			await site.boards.until(() => job().fault === undefined, 2000);
 		});
 
-		it("is kept by the previous release, whose reset counts afterwards", async () => {
+		it("is kept with its cause by the previous release, whose reset counts afterwards", async () => {
+			const faults = () => ["seal", "heat", ""].map(job().faultOf, job());
 			await update(NEW);
 			await setFault("too hot", "heat");
 			await setFault("the seal leaks", "seal");
-			await setFault("too hot", "heat");
 			await update(OLD);
-			assert.equal(job().fault, "the seal leaks");
-			await setFault(undefined);
+			assert.deepEqual(faults(), ["the seal leaks", "too hot", undefined]);
+			await setFault(undefined, "seal");
 			await setFault("jammed");
 			await update(NEW);
-			assert.deepEqual(["seal", "heat", ""].map(job().faultOf, job()), [undefined, "too hot", "jammed"]);
+			assert.deepEqual(faults(), [undefined, "too hot", "jammed"]);
 		});
 
 		it("stays when an image is refused, while that image's own faults end", async () => {

@@ -151,7 +151,7 @@ async function roll(): Promise<void> {
 	assertDistinct(ledger.finished, "an item was finished twice");
 	assert.deepEqual(
 		ledger.tokens,
-		[...ledger.tokens].sort((one, other) => one - other),
+		ledger.tokens.toSorted((one, other) => one - other),
 	);
 }
 
@@ -196,8 +196,9 @@ async function expire(): Promise<void> {
 		boards.board(id).member?.raft.role === LEADER ? boards.board(id).member!.raft.term : 0;
 	const leaders = new Set<boolean>();
 	for (let round = 0; round < 12; round++) {
-		[boards.cutOff] = [1, 2, 3].sort((one, other) => termOf(other) - termOf(one));
-		leaders.add(boards.isUpdated(boards.cutOff));
+		const [leader] = [1, 2, 3].sort((one, other) => termOf(other) - termOf(one));
+		boards.cutOff = leader;
+		leaders.add(boards.isUpdated(leader));
 		await boards.advance(6000);
 	}
 	[boards.cutOff, isWriting] = [0, false];
@@ -220,7 +221,7 @@ async function shareAlarms(): Promise<void> {
 	const program = new URL("../stored/owner.program.js", import.meta.url);
 	const boards = await MixedBoards.start(3, main, { program });
 	const posts: string[] = [];
-	for (const { chip } of [1, 2, 3].flatMap((id) => [boards.board(id, false), boards.board(id, true)]))
+	for (const { chip } of [1, 2, 3].map((id) => boards.board(id)))
 		chip.server.answer = ({ message, state }) => {
 			if (state !== "alive") posts.push(message);
 			return 200;

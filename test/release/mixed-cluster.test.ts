@@ -138,7 +138,7 @@ async function updateAll(cluster: MixedCluster): Promise<string[]> {
 	return values;
 }
 
-async function roll(level: number, isRaisedFirst: boolean): Promise<void> {
+async function roll(level: number): Promise<void> {
 	const cluster = await MixedCluster.format(old, "M", true, level);
 	const levelNow = async () => (await cluster.json(old, "member list")).level;
 	try {
@@ -150,7 +150,6 @@ async function roll(level: number, isRaisedFirst: boolean): Promise<void> {
 		await until("one is elected", () => elected().includes(true));
 		const before = elected();
 
-		if (isRaisedFirst) await cluster.done(today, `member set --level ${BASE_LEVEL}`);
 		const values = ["0", ...(await updateAll(cluster))];
 		await until("the level rises", async () => (await levelNow()) === BASE_LEVEL);
 		assert.deepEqual([elected(), before.filter(Boolean).length], [before, 1]);
@@ -174,15 +173,12 @@ async function roll(level: number, isRaisedFirst: boolean): Promise<void> {
 describe(`processes of ${LAST_RELEASE.version} with today's code:`, () =>
 	inHistory([LAST_RELEASE], () => {
 		before(async () => {
-			[old, today] = [await releasedBuild(LAST_RELEASE), await todaysBuild()];
+			[old, today] = [await releasedBuild(), await todaysBuild()];
 		});
 
 		describe("a mixed cluster of profile M, with a key", () => describeMix("M", true));
 		describe("a mixed cluster of profile F, without a key", () => describeMix("F", false));
 		describe("a rolling update loses no write, has one holder, and reaches the base level", () => {
-			for (const level of LEVELS) {
-				it(`from level ${level}`, () => roll(level, false));
-				if (level < BASE_LEVEL) it(`from level ${level}, after \`balsa member set --level\``, () => roll(level, true));
-			}
+			for (const level of LEVELS) it(`from level ${level}`, () => roll(level));
 		});
 	}));

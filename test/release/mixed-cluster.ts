@@ -30,9 +30,7 @@ function begin(build: Build, words: readonly string[], input = ""): Running {
 		out: (data: string | Uint8Array) => void (outcome.out += Buffer.from(data)),
 		error: (line: string) => void (outcome.error += `${line}\n`),
 	};
-	const chunks = [Buffer.from(input)];
-	// The command of the release reads `chunks`.
-	const ended = build.main(words, output, Object.assign(new FakeInput(chunks), { chunks }));
+	const ended = build.main(words, output, new FakeInput([Buffer.from(input)]));
 	return { outcome, ended: ended.then((code) => Object.assign(outcome, { code })) };
 }
 

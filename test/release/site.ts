@@ -1,10 +1,7 @@
-/** Simulated boards of any release, on which a test runs its own functions. It uses only the public `balsa/testing`. */
-import { join } from "node:path";
+/** Simulated boards on which a test runs its own functions. It uses only the public `balsa/testing`. */
 import type Timer from "timer";
 import type * as Recipes from "../../host/exports/application-recipes.ts";
-import type { Board, Boards, BoardsOptions } from "../../host/exports/testing.ts";
-import type { Release } from "../stored/releases.ts";
-import { rootOf } from "./builds.ts";
+import { type Board, Boards, type BoardsOptions } from "../../host/exports/testing.ts";
 
 export const PROGRAM = new URL("./any.program.js", import.meta.url);
 /** The output of any.program.js. */
@@ -32,16 +29,14 @@ export function kitOf({ Cluster, Timer, output, recipes }: Imports, options: obj
 	return { ...recipes, cluster: new Cluster(options), delay, output };
 }
 
-/** Starts boards with the code of a release, or with today's. Each calls `main` at each boot. */
-export async function startBoards(
-	release: Release | undefined,
+/** Starts boards that each call `main` at each boot. */
+export function startBoards(
 	main: (imports: Imports, id: number) => unknown,
 	options: Partial<BoardsOptions> = {},
 ): Promise<Boards> {
-	const testing = await import(join(rootOf(release), "host/exports/testing.ts"));
 	const modules = { test: (board: Board) => (imports: Imports) => main(imports, board.id) };
 	const own = { modules, expectedErrors: /on purpose|ClusterError|is full|has ended/ };
-	return testing.Boards.start({ program: PROGRAM, key: options.clients !== undefined, ...own, ...options });
+	return Boards.start({ program: PROGRAM, key: options.clients !== undefined, ...own, ...options });
 }
 
 /** Puts keys until the store has room for no other. */
@@ -65,15 +60,14 @@ export class Site {
 	boards!: Boards;
 	#orders: { readonly id: number; readonly act: Act }[] = [];
 
-	/** @param release undefined for today's code */
-	static async start(release: Release | undefined, story: Partial<Story>, seed = 1): Promise<Site> {
+	static async start(story: Story, seed = 1): Promise<Site> {
 		const site = new Site();
 		const main = (imports: Imports, id: number) => {
 			const kit = kitOf(imports, story.options?.(id));
 			imports.Timer.repeat(() => site.#obey(id, kit), POLL_MS);
 			return site.mains.get(id)?.(kit);
 		};
-		site.boards = await startBoards(release, main, { ...story.boards, seed });
+		site.boards = await startBoards(main, { ...story.boards, seed });
 		await site.boards.advance(SETTLE_MS);
 		return site;
 	}

@@ -6,16 +6,20 @@ import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { HIGHEST_LEVEL } from "../../core/level.ts";
 import type { Supervisor } from "../../firmware/application/supervisor.ts";
 import type * as Alerts from "../../host/exports/alerts.ts";
 import type * as Recipes from "../../host/exports/application-recipes.ts";
 import { type Board, Boards } from "../../host/exports/testing.ts";
+import { ROOT } from "../../host/paths.ts";
 import { QUICK_CIPHER } from "../../host/testing/cipher.ts";
 import { compileFirmware } from "../../host/testing/esp32/firmware.ts";
 import { Random } from "../../sim/random.ts";
+import { CLUSTER, KEY } from "../firmware/board/bench.ts";
 import { Computer, type Invocation, serialPortOf } from "../site/computer.ts";
+import { format } from "../site/run.ts";
 import { LAST_RELEASE } from "../stored/releases.ts";
-import { rootOf } from "./builds.ts";
+import { checkOut } from "./builds.ts";
 import { PROGRAM } from "./site.ts";
 import { Slots } from "./slots.ts";
 
@@ -33,7 +37,7 @@ export type Main = (library: Library, board: Board, image: number) => unknown;
 const loaders = new Map<string, ReturnType<typeof compileFirmware>>();
 
 function loaderOf(profile: "a" | "client", image: number) {
-	const root = rootOf(image === OLD ? LAST_RELEASE : undefined);
+	const root = image === OLD ? checkOut(LAST_RELEASE.commit) : ROOT;
 	const [entry, ...others] = [`profile-${profile}`, "alerts", "recipes"].map(
 		(name) => `firmware/application/${name}.js`,
 	);
@@ -58,6 +62,7 @@ export class UpdateSite {
 	readonly client: Board;
 	readonly #slots = new Map<Board, Slots>();
 	readonly #computer: Computer;
+	readonly #level: number;
 	readonly #folder = mkdtempSync(join(tmpdir(), "balsa-update-"));
 
 	/**
@@ -76,6 +81,7 @@ export class UpdateSite {
 
 	private constructor(boards: Boards, level: number, main: Main, image: number) {
 		this.boards = boards;
+		this.#level = level;
 		this.members = boards.all.slice(0, MEMBERS);
 		this.client = boards.all[MEMBERS];
 		this.#computer = new Computer(boards.network, new Random(level));
@@ -83,17 +89,17 @@ export class UpdateSite {
 			BALSA_SECRET_FILE: join(this.#folder, "cluster.key"),
 			BALSA_WIFI_PASSWORD: boards.network.password,
 		});
-		for (const board of boards.all) this.#install(board, level, main, image);
+		for (const board of boards.all) this.#install(board, main, image);
 	}
 
 	/** Erases a board. From then on it boots from its slots, and no longer as `balsa/testing` would boot it. */
-	#install(board: Board, level: number, main: Main, image: number): void {
+	#install(board: Board, main: Main, image: number): void {
 		const { chip } = board;
 		const slots = new Slots(image);
 		this.#slots.set(board, slots);
 		chip.flash.bytes.fill(0xff);
 		chip.nvs.clear();
-		chip.config = { clusterLevel: `${level}` };
+		chip.config = {};
 		chip.start = (modules) => {
 			const update = slots.boot(chip.timers, (modules["natives"] as { restart(): void }).restart);
 			const load = loaderOf(board === this.client ? "client" : "a", slots.running);
@@ -107,10 +113,29 @@ export class UpdateSite {
 
 	async adopt(): Promise<void> {
 		const ssid = ["--ssid", this.boards.network.name];
-		const settings = await this.balsa("adopt", ...this.members.map(serialPortOf), ...ssid);
-		for (const [, variable, value] of settings.matchAll(/^export (BALSA_CLUSTER\w*)=(.*)/gm))
-			this.#computer.environment[variable] = value;
+		if (this.#level < HIGHEST_LEVEL) await this.#format();
+		else {
+			const settings = await this.balsa("adopt", ...this.members.map(serialPortOf), ...ssid);
+			for (const [, variable, value] of settings.matchAll(/^export (BALSA_CLUSTER\w*)=(.*)/gm))
+				this.#computer.environment[variable] = value;
+		}
 		await this.balsa("adopt", serialPortOf(this.client), ...ssid, "--client", "sensor", "--prefix", "");
+	}
+
+	/** Gives the members a cluster that an earlier release has made, because `balsa adopt` gives only the highest level. */
+	async #format(): Promise<void> {
+		const { environment } = this.#computer;
+		const members = this.members.map(({ id }) => `${id}=${this.boards.network.subnet}.${10 + id}:7000`).join();
+		Object.assign(environment, { BALSA_CLUSTER: members, BALSA_CLUSTER_ID: CLUSTER });
+		writeFileSync(`${environment["BALSA_SECRET_FILE"]}`, KEY, { mode: 0o600 });
+		for (const board of this.members) {
+			board.cutPower();
+			board.chip.config = { cluster: CLUSTER, key: KEY, members, node: `${board.id}`, ssid: this.boards.network.name };
+			format(board, this.#level);
+			board.chip.nvs.set("password", this.boards.network.password);
+			board.powerOn();
+		}
+		await this.boards.advance(10_000);
 	}
 
 	/** The image that each member runs. */

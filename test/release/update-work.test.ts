@@ -1,10 +1,10 @@
-/** `balsa update` compares the work of today's boards with that of the previous release, which reports less of it. */
+/** `balsa update` compares the work of today's boards with that of the previous release. */
 import assert from "node:assert/strict";
 import { BASE_LEVEL } from "../../core/level.ts";
 import { FIRMWARE_SLOT_BYTES } from "../../core/ports.ts";
 import { pump, workSites } from "../host/update/work-site.ts";
 import { LAST_RELEASE } from "../stored/releases.ts";
-import { inHistory } from "./builds.ts";
+import { inHistory, LEVELS } from "./builds.ts";
 import { OLD } from "./update-site.ts";
 
 describe(`an update from ${LAST_RELEASE.version}`, () =>
@@ -31,7 +31,7 @@ describe(`an update from ${LAST_RELEASE.version}`, () =>
 					};
 					Object.defineProperty(firmware, "state", { value, configurable: true });
 				},
-				{ image: OLD, level: 3 },
+				{ image: OLD, level: LEVELS[0] },
 			);
 			const [asked, ...others] = work.site.members;
 			onLook = () => {

@@ -10,8 +10,7 @@ import { type Library, NEW, OLD, UNHEALTHY, UpdateSite } from "./update-site.ts"
 const SETTLE_MS = 70_000;
 /** A plain alarm, and an alarm of the site. */
 const ALARMS = ["cellar", "flood"];
-/** At a low level, the previous release has taken both for plain. So the raise moves one from its board to the site. */
-const TRUE_POST = /^(cellar|flood): (wet|still stands)/;
+const TRUE_POST = /^(cellar|flood): wet/;
 
 /** What the boards do, and what the owner sees of it. */
 class Farm {
@@ -127,12 +126,14 @@ async function overTheAir(farm: Farm, site: UpdateSite): Promise<void> {
 	const mixed = await site.run("update", site.file(NEW), "--only", `${first.id}`);
 	assert.deepEqual([mixed.exitCode, await farm.level()], [0, BASE_LEVEL], mixed.errors);
 	assert.doesNotMatch(mixed.errors, /not complete/);
-	assert.match((await site.run("status")).out, /not complete: start and update each member/);
+	const hasNewLevel = BASE_LEVEL < HIGHEST_LEVEL;
+	assert.equal(/not complete: start and update each member/.test((await site.run("status")).out), hasNewLevel);
 	await farm.assertWorks();
 	const { errors, exitCode } = await site.run("update", site.file(NEW));
 	assert.deepEqual([exitCode, site.images], [0, [NEW, NEW, NEW]], errors);
-	const [, lastStep] = /not complete: run `balsa (.*?)`.*\s*$/.exec(errors) ?? assert.fail(errors);
-	await site.balsa(...lastStep.split(" "));
+	const lastStep = /not complete: run `balsa (.*?)`.*\s*$/.exec(errors)?.[1];
+	assert.equal(lastStep !== undefined, hasNewLevel, errors);
+	if (lastStep) await site.balsa(...lastStep.split(" "));
 	assert.equal(await farm.level(), HIGHEST_LEVEL);
 	await farm.assertWorks();
 }
@@ -143,21 +144,6 @@ async function byCable(farm: Farm, site: UpdateSite): Promise<void> {
 		await farm.assertWorks();
 	}
 	assert.equal(await farm.level(), BASE_LEVEL);
-}
-
-/**
- * Until an updated board leads and raises the cluster, boards of the previous release may post the end of an alarm of the
- * site that stands. That is why the changelog has the raise first. Nothing else may be false, nor the last message.
- */
-async function byCableAlone(farm: Farm, site: UpdateSite): Promise<void> {
-	await byCable(farm, site);
-	assert.match(farm.posts.filter((post) => post.includes("flood")).at(-1)!, TRUE_POST);
-	farm.posts = farm.posts.filter((post) => !post.startsWith("Over: flood"));
-}
-
-async function byCableAfterRaise(farm: Farm, site: UpdateSite): Promise<void> {
-	await site.balsa("member", "set", "--level", `${BASE_LEVEL}`);
-	await byCable(farm, site);
 }
 
 async function thereAndBack(farm: Farm, site: UpdateSite): Promise<void> {
@@ -172,12 +158,8 @@ async function thereAndBack(farm: Farm, site: UpdateSite): Promise<void> {
 
 describe(`a site of ${LAST_RELEASE.version} loses nothing, has one holder, posts nothing false and reaches the base level`, () =>
 	inHistory([LAST_RELEASE], () => {
-		for (const level of LEVELS)
-			describe(`from level ${level}:`, () => {
-				it("with `balsa update`", () => tell(level, overTheAir));
-				it("by cable, after `balsa member set --level`", () => tell(level, byCableAfterRaise));
-				if (level < BASE_LEVEL)
-					it("by cable without any command, but for the ends of an alarm of the site", () => tell(level, byCableAlone));
-				it("if a trial fails, and if the old image is sent again", () => tell(level, thereAndBack));
-			});
+		// Each of the first two raises the cluster, and so also runs it at the higher level.
+		it("with `balsa update`", () => tell(LEVELS[0], overTheAir));
+		it("by cable, without any command", () => tell(LEVELS[0], byCable));
+		it("if a trial fails, and if the old image is sent again", () => tell(LAST_RELEASE.level, thereAndBack));
 	}));

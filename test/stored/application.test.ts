@@ -6,7 +6,7 @@ import { loadBoards } from "./program.ts";
 
 /** Boots all boards from the golden files. Board 1, which held the job, a share and an item, is cut off. */
 async function boot(golden: Golden): Promise<Site> {
-	const site = await Site.start(undefined, { boards: { clients: { program: PROGRAM } } });
+	const site = await Site.start({ boards: { clients: { program: PROGRAM } } });
 	site.boards.split(site.board(1));
 	loadBoards(golden, "application", site);
 	for (const id of [1, 2, 3, 101]) site.board(id).powerOn();

@@ -6,7 +6,7 @@ import { keepBoards } from "./program.ts";
 /** The longest lease, so that a test can tell whether a lease was revoked or has expired. */
 const seconds = 300;
 
-const site = await Site.start(undefined, { boards: { clients: { program: PROGRAM, prefix: "sensors/" } } });
+const site = await Site.start({ boards: { clients: { program: PROGRAM, prefix: "sensors/" } } });
 await site.run(101, ({ add, cluster }) => add(cluster, "sensors/pulses", 5));
 await site.run(1, async (kit) => {
 	const { add, cluster, lastKnown, Queue, share } = kit;

@@ -6,7 +6,7 @@ import { EXACT, FAILING, keepBoards, UNATTENDED } from "./program.ts";
 import { spareFrames, startSpare } from "./spare-frames.ts";
 
 const golden = new Golden(`commit-${process.argv[2]}`);
-const site = await Site.start(undefined, UNATTENDED);
+const site = await Site.start(UNATTENDED);
 const { boards } = site;
 
 for (const board of boards.all) board.type("spare 6");

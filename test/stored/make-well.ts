@@ -28,7 +28,7 @@ const channel = checkedLine(["1", "", "channel"]);
 const order = checkedLine(["2", "", "offer", hexOf(sealOrder(secret, ...Object.values(SECOND_NETWORK)))]);
 keep("wifi.json", { channel: [channel, await askCable(boards, channel)], ...(await passOn(order)) });
 
-keepBoards(golden, "radio", await Site.start(undefined, OWN_RADIO));
+keepBoards(golden, "radio", await Site.start(OWN_RADIO));
 
 /** Raises an alarm of the site until its post has this mark. After a boot, only the store knows of it. */
 async function raise(name: string, mark: string, waitMs = 0): Promise<void> {

@@ -53,7 +53,7 @@ export function serveOwner(kit: Kit): void {
 /** @returns boards that do not run `serveOwner` yet, and the list that gets their posts */
 export async function startOwner(options: Partial<BoardsOptions> = {}) {
 	const program = new URL("./owner.program.js", import.meta.url);
-	const site = await Site.start(undefined, { boards: { program, key: true, ...options } }, options.seed);
+	const site = await Site.start({ boards: { program, key: true, ...options } }, options.seed);
 	const posts: Told["posts"][number][] = [];
 	for (const { chip } of site.boards.all)
 		chip.server.answer = (post, url) => {

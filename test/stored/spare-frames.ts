@@ -14,7 +14,7 @@ export interface SpareFrames {
 
 /** @returns three members that have met. Their cluster, key and addresses are the same in each release */
 export async function startSpare(options: Partial<BoardsOptions> = {}): Promise<Boards> {
-	const boards = await startBoards(undefined, (imports) => void kitOf(imports), {
+	const boards = await startBoards((imports) => void kitOf(imports), {
 		key: true,
 		spareChannel: 6,
 		...options,

@@ -12,7 +12,7 @@ const FLOOR_MS = 4800;
 
 /** Boots members 2 and 3. Member 1, which held the job, stays off. */
 async function boot(golden: Golden): Promise<Site> {
-	const site = await Site.start(undefined, UNATTENDED);
+	const site = await Site.start(UNATTENDED);
 	loadBoards(golden, "unattended", site);
 	site.board(2).powerOn();
 	site.board(3).chip.crash();

@@ -151,7 +151,7 @@ for (const golden of Golden.having("well.json"))
 		});
 
 		it("counts on the boots of a board whose program brings the network", async () => {
-			const site = await Site.start(undefined, OWN_RADIO);
+			const site = await Site.start(OWN_RADIO);
 			loadBoards(golden, "radio", site);
 			site.board(1).powerOn();
 			await site.boards.advance(3000);

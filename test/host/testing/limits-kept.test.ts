@@ -10,7 +10,7 @@ const MINUTE_MS = 60_000;
 
 /** Three boards, of which the first has a load with a safe amount of 6. */
 async function charger(options: object = {}) {
-	const site = await Site.start(undefined, {});
+	const site = await Site.start({});
 	const car = { amount: 0, most: 0, codes: [] as string[], leave() {} };
 	const plug = ({ cluster, fairShare }: Kit) => {
 		const onAmount = (amount: number) => {
@@ -89,7 +89,7 @@ describe("a worker with one try", () => {
 	const asideOf = (site: Site) => [...site.board(3).cluster.list("doses/aside/")].map(([, value]) => value).join();
 
 	it("does not repeat a dose that an outage has interrupted", async () => {
-		const site = await Site.start(undefined, {});
+		const site = await Site.start({});
 		let doses = 0;
 		for (const id of [1, 2])
 			await site.run(id, ({ cluster, delay, Queue }) => {
@@ -108,7 +108,7 @@ describe("a worker with one try", () => {
 
 	for (const step of [RECOVERY_STEP, 100_000])
 		it(`sets aside the items from before a restore that adds ${step} revisions, until they are retried`, async () => {
-			const site = await Site.start(undefined, {});
+			const site = await Site.start({});
 			await site.run(1, ({ cluster, Queue }) => new Queue(cluster, "doses").push("old"));
 			const flash = site.board(1).chip.flash.bytes.slice();
 			const profile = profileOf(flash);

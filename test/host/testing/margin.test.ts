@@ -12,7 +12,6 @@ async function site(open: (kit: Kit) => Pick<Job, "output" | "token">) {
 	const jobs: Pick<Job, "output" | "token">[] = [];
 	const rule = (all: Boards) => all.high(PIN).length <= 1;
 	const boards = await startBoards(
-		undefined,
 		(imports, id) => {
 			kits[id] = kitOf(imports);
 			jobs[id] = open(kits[id]);

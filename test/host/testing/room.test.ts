@@ -7,7 +7,7 @@ type Cluster = Kit["cluster"];
 const NO_SPACE = { code: "NO_SPACE", mayHaveHappened: false };
 
 function start(boards: Partial<BoardsOptions> = {}): Promise<Site> {
-	return Site.start(undefined, {
+	return Site.start({
 		boards: { expectedErrors: /NO_SPACE|is full|waits for room|LEASE_LIMIT/, ...boards },
 	});
 }

@@ -8,13 +8,11 @@ import { BASE_LEVEL } from "../../../core/level.ts";
 import { NO_CALL } from "../../../core/raft/data/proposals.ts";
 import type { Board } from "../../../host/exports/testing.ts";
 import { Random } from "../../../sim/random.ts";
-import { LAST_RELEASE, type Release } from "../../stored/releases.ts";
+import { LEVELS } from "../builds.ts";
 import { MixedBoards } from "../mixed-boards.ts";
 import type { Kit } from "../site.ts";
 import { LEASES, leads, nameOf, optionsOf, type Terms } from "./site.ts";
 
-/** Every fourth seed begins here, where the previous release makes no lease exact, and today's code does. */
-const LOW_LEVEL = 3;
 const FIRST_PIN = 5;
 /** The longest block that the guarantee of `onStop` allows. Outputs must survive any. */
 const BLOCK_MS_MAX = 950;
@@ -42,12 +40,10 @@ class Trial {
 		const random = this.#random;
 		const wire = ({ chip }: Board) =>
 			(chip.clockRate = 1 + (random.chance(500) ? DRIFT_PER_MILLE : -DRIFT_PER_MILLE) / 1000);
-		const options = { seed, wire, expectedErrors: /cluster level/ };
-		const level = seed % 4 === 1 ? LOW_LEVEL : LAST_RELEASE.level;
-		const boards = await MixedBoards.start(this.#ids.length, this.#main.bind(this), options, level);
+		const level = LEVELS.at(seed % 4 === 1 ? 0 : -1);
+		const boards = await MixedBoards.start(this.#ids.length, this.#main.bind(this), { seed, wire }, level);
 		this.#boards = boards;
 		boards.rule = () => this.#checkExclusion();
-		await boards.until(() => this.#all.every(({ chip }) => chip.nvs.has("identity")));
 		const order = random.shuffle([...this.#ids]);
 		for (const id of order.splice(1 + random.below(order.length - 1))) boards.swap(id);
 		await this.#suffer(1);
@@ -61,11 +57,11 @@ class Trial {
 	}
 
 	/** Three boards compete for each job, because profile A has too few leases for five. */
-	#main({ cluster }: Kit, id: number, release?: Release): void {
+	#main({ cluster }: Kit, id: number): void {
 		for (const [at, terms] of this.#leases.entries()) {
 			if ((id + at) % this.#ids.length >= 3) continue;
 			cluster
-				.lead(`${at}`, optionsOf(terms, release))
+				.lead(`${at}`, optionsOf(terms))
 				.output(FIRST_PIN + at)
 				.write(1);
 		}

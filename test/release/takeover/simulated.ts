@@ -3,6 +3,7 @@ import type { Board, Boards } from "../../../host/exports/testing.ts";
 import { addressNumber } from "../../../platform/node/drivers/network.ts";
 import { Random } from "../../../sim/random.ts";
 import type { Release } from "../../stored/releases.ts";
+import { checkOut } from "../builds.ts";
 import { startBoards } from "../site.ts";
 import { leads, optionsOf, type Terms } from "./site.ts";
 
@@ -32,17 +33,15 @@ async function settled({ boards: count, isBusy, release, seed, terms }: Setup): 
 		return now <= 1;
 	};
 	const boards = await startBoards(
-		release,
 		({ Cluster }, id) => {
 			const cluster = new Cluster();
 			for (const [at, name] of (isBusy ? ["pump", `own${id}`] : ["pump"]).entries())
 				cluster
-					.lead(name, optionsOf(terms, release))
+					.lead(name, optionsOf(terms))
 					.output(PIN + at)
 					.write(1);
 		},
-		// A board of the previous release needs a build value for its highest level.
-		{ boards: count, seed, rule, wire: ({ chip }) => release && (chip.config["clusterLevel"] = `${release.level}`) },
+		{ boards: count, seed, rule, wire: (board) => void (board.sources = release && checkOut(release.commit)) },
 	);
 	await boards.until(({ all }) => all.some(holds));
 	await boards.advance(SETTLE_MS + new Random(seed).below(3000));
@@ -159,7 +158,7 @@ export async function lossyHours(setup: Setup, loss: Loss, hours: number) {
  */
 export async function electionMs(seed: number, leasesEach: number, hasRouter: boolean): Promise<number> {
 	const options = { boards: 5, seed, key: true, spareChannel: 6 };
-	const boards = await startBoards(undefined, ({ Cluster }) => new Cluster(), options);
+	const boards = await startBoards(({ Cluster }) => new Cluster(), options);
 	await boards.advance(3 * SETTLE_MS);
 	boards.setWifi(hasRouter);
 	await boards.advance(2 * SETTLE_MS);

@@ -2,7 +2,6 @@
 import type { LeadOptions } from "../../../application/job/campaign.ts";
 import { LEADER } from "../../../core/raft/data/role.ts";
 import type { Board } from "../../../host/exports/testing.ts";
-import type { Release } from "../../stored/releases.ts";
 
 /** A job has one output. Without `onStop`, it has the small margin. */
 export interface Terms {
@@ -22,10 +21,8 @@ export function nameOf({ hasOnStop, seconds }: Terms): string {
 	return `${seconds ? `${seconds} s` : "default"}${hasOnStop ? ", onStop" : ""}`;
 }
 
-/** @returns the options of `lead`. The previous release needs `exact` for a short lease */
-export function optionsOf({ hasOnStop, seconds }: Terms, release?: Release): Partial<LeadOptions> {
-	const length = seconds && { seconds, ...(release && { exact: true }) };
-	return { ...length, ...(hasOnStop && { onStart() {}, onStop() {} }) };
+export function optionsOf({ hasOnStop, seconds }: Terms): Partial<LeadOptions> {
+	return { ...(seconds && { seconds }), ...(hasOnStop && { onStart() {}, onStop() {} }) };
 }
 
 export function leads(board: Board): boolean {
