@@ -1,30 +1,38 @@
 /** The examples of the previous release, and the projects of its `balsa new`, pass their tests with today's package. */
 import assert from "node:assert/strict";
-import { execFile } from "node:child_process";
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { exec, spawnSync } from "node:child_process";
+import { cpSync, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { delimiter, dirname, join } from "node:path";
 import { promisify } from "node:util";
-import { addTools, installPackage } from "../../scripts/build/package/projects.ts";
+import { ROOT } from "../../host/paths.ts";
+import { addTools, installPackage, NEW } from "../../scripts/build/package/projects.ts";
 import { LAST_RELEASE } from "../stored/releases.ts";
-import { inHistory, releasedBuild, rootOf, todaysSeed } from "./builds.ts";
+import { checkOut, inHistory, releasedBuild } from "./builds.ts";
 import { done } from "./mixed-cluster.ts";
 
-const NEW = [["new"], ["new", "--site"]];
 /** `balsa new` copies these examples with their tests. */
-const IN_PROJECTS = ["pump", "well"];
+const IN_PROJECTS = ["examples/pump", "examples/well"];
 const TEST = "main.test.mjs";
 
-async function passes(cwd: string): Promise<void> {
-	const env = { ...process.env, BALSA_SEED: "1" };
-	await promisify(execFile)(process.execPath, [TEST], { cwd, env }).catch(({ stderr, stdout }) =>
-		assert.fail(stdout + stderr),
-	);
+/** @returns the examples whose files have changed since the release. test/package.test.ts runs the others */
+function changedExamples(root: string): string[] {
+	const hasChanged = (path: string) =>
+		spawnSync("git", ["diff", "--quiet", LAST_RELEASE.commit, "--", path, ":!*.md"], { cwd: ROOT }).status !== 0;
+	const all = globSync(`examples/*/${TEST}`, { cwd: root }).map(dirname);
+	return all.filter((path) => !IN_PROJECTS.includes(path) && hasChanged(path));
 }
 
 function describePrograms(): void {
-	const examples = join(rootOf(LAST_RELEASE), "examples");
+	const root = checkOut(LAST_RELEASE.commit);
 	let folder: string;
+
+	async function passes(command: string, cwd: string): Promise<void> {
+		const PATH = [join(folder, "node_modules/.bin"), process.env["PATH"]].join(delimiter);
+		await promisify(exec)(command, { cwd, env: { ...process.env, BALSA_SEED: "1", PATH } }).catch(
+			({ stderr, stdout }) => assert.fail(stdout + stderr),
+		);
+	}
 
 	before(() => {
 		folder = mkdtempSync(join(tmpdir(), "balsa-programs-"));
@@ -34,29 +42,25 @@ function describePrograms(): void {
 
 	after(() => rmSync(folder, { recursive: true, force: true }));
 
-	for (const words of NEW)
-		it(`the project of \`balsa ${words.join(" ")}\``, async () => {
-			const project = join(folder, words.join(""));
+	for (const [name, options] of Object.entries(NEW))
+		it(`the project of \`${["balsa new", ...options].join(" ")}\``, async () => {
+			const project = join(folder, name);
 			mkdirSync(project);
 			symlinkSync(join(folder, "node_modules"), join(project, "node_modules"));
 			// The command then does not pack its own package.
 			writeFileSync(join(project, `balsa-${LAST_RELEASE.version}.tgz`), "");
-			await done(await releasedBuild(LAST_RELEASE), [...words, project]);
-			await passes(project);
+			await done(await releasedBuild(), ["new", ...options, project]);
+			await passes(JSON.parse(readFileSync(join(project, "package.json"), "utf8")).scripts.test, project);
 		});
 
-	// Each simulates for up to a minute, so they take turns.
-	const names = readdirSync(examples).filter(
-		(one) => existsSync(join(examples, one, TEST)) && !IN_PROJECTS.includes(one),
-	);
-	const name = process.env["BALSA_EXAMPLE"] ?? names[todaysSeed() % names.length];
-	it(`the example ${name}`, async () => {
-		// Its manifest finds Balsa two folders up.
-		const example = join(folder, "node_modules/balsa/examples", name);
-		rmSync(example, { recursive: true, force: true });
-		cpSync(join(examples, name), example, { recursive: true });
-		await passes(example);
-	});
+	for (const path of changedExamples(root))
+		it(path, async () => {
+			// Its manifest finds Balsa two folders up.
+			const example = join(folder, "node_modules/balsa", path);
+			rmSync(example, { recursive: true, force: true });
+			cpSync(join(root, path), example, { recursive: true });
+			await passes(`node ${TEST}`, example);
+		});
 }
 
 describe(`the programs of ${LAST_RELEASE.version} pass their tests with today's package:`, () =>

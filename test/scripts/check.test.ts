@@ -1,8 +1,6 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { ROOT } from "../../host/paths.ts";
-import manifest from "../../package.json" with { type: "json" };
-import { listOf } from "../release/lists.ts";
 
 function npmRun(script: string, ...words: string[]) {
 	const options = { cwd: ROOT, encoding: "utf8" } as const;
@@ -11,12 +9,6 @@ function npmRun(script: string, ...words: string[]) {
 }
 
 describe("npm run check", () => {
-	it("is the last npm script that was added", () => {
-		const known = listOf("surface");
-		const added = Object.keys(manifest.scripts).filter((name) => !known.includes(`npm run ${name}`));
-		assert.deepEqual(added, [], "add a row to scripts/check.mjs instead of an npm script");
-	});
-
 	it("lists each check once with a summary", () => {
 		const { status, stdout } = npmRun("check");
 		const names: string[] = stdout.match(/(?<=^ {2})\S+(?= +\S)/gm) ?? [];

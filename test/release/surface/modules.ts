@@ -1,5 +1,5 @@
 /** The public modules: the entries of the npm package, and what docs and examples name for Moddable. */
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempDisposableSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { API, type Checker, type Symbol as Name, type Project, SymbolFlags } from "typescript/sync";
@@ -14,37 +14,36 @@ interface Export {
 	readonly name: Name;
 }
 
-function read(path: string): string {
-	return readFileSync(join(ROOT, path), "utf8");
+function readJson(root: string, path: string) {
+	return JSON.parse(readFileSync(join(root, path), "utf8"));
 }
 
 /** @returns the source of each module that exists, those of the package first */
-function sources(names: readonly string[]): Map<string, string> {
-	const entries = Object.entries(JSON.parse(read("package.json")).exports).map(([entry, target]) => [
+function sources(root: string, names: readonly string[]): Map<string, string> {
+	const entries = Object.entries(readJson(root, "package.json").exports).map(([entry, target]) => [
 		`balsa${entry.slice(1)}`,
 		/host\/exports\/[\w-]+/.exec(JSON.stringify(target))?.[0],
 	]);
 	const modules = [...names].sort().map((name) => [name, name]);
 	const found = new Map<string, string>();
 	for (const [module, stem] of [...entries.sort(), ...modules])
-		for (const path of [`${stem}.ts`, `${stem}.d.ts`].map((name) => join(ROOT, name)))
+		for (const path of [`${stem}.ts`, `${stem}.d.ts`].map((name) => join(root, name)))
 			if (existsSync(path)) found.set(module!, path);
 	return found;
 }
 
-export function withProject<Result>(files: readonly string[], task: (project: Project) => Result): Result {
-	const folder = mkdtempSync(join(tmpdir(), "balsa-surface-"));
-	const path = join(folder, "tsconfig.json");
+export function withProject<Result>(files: readonly string[], task: (project: Project) => Result, root = ROOT): Result {
+	using folder = mkdtempDisposableSync(join(tmpdir(), "balsa-surface-"));
+	const path = join(folder.path, "tsconfig.json");
 	const compilerOptions = { types: ["node"], typeRoots: [join(ROOT, "node_modules/@types")] };
 	const timer = join(ROOT, "node_modules/@moddable/typings/timer.d.ts");
-	const settings = { extends: join(ROOT, "tsconfig.json"), compilerOptions, files: [...files, timer], include: [] };
+	const settings = { extends: join(root, "tsconfig.json"), compilerOptions, files: [...files, timer], include: [] };
 	writeFileSync(path, JSON.stringify(settings));
 	const api = new API({ cwd: ROOT });
 	try {
 		return task(api.createSnapshot({ openProjects: [path] }).getConfiguredProject(path)!);
 	} finally {
 		api.close();
-		rmSync(folder, { recursive: true });
 	}
 }
 
@@ -94,9 +93,9 @@ function linesOf(checker: Checker, exports: readonly Export[], isBothWays: boole
 }
 
 /** @returns which manifest brings each module */
-function manifestLines(modules: readonly string[]): string[] {
+function manifestLines(root: string, modules: readonly string[]): string[] {
 	const preloadOf = (manifest: string): string[] => {
-		const { include = [], preload = [] } = JSON.parse(read(`firmware/manifests/${manifest}`));
+		const { include = [], preload = [] } = readJson(root, `firmware/manifests/${manifest}`);
 		return [...preload, ...include.filter((path: string) => path.startsWith("./")).flatMap(preloadOf)];
 	};
 	return ["manifest-library.json", "manifest-lsm.json"].flatMap((manifest) =>
@@ -113,18 +112,24 @@ function modulesOf(released: readonly string[]): Modules {
 	return modules;
 }
 
-/**
- * @param released the list of a release. Only its exports count then, so that a later export changes no line
- * @returns today's lines
- */
-export function moduleLines(released?: readonly string[]): string[] {
-	const modules = released === undefined ? publicModules() : modulesOf(released);
+/** @param isCompared true if only the listed exports count, so that a later export changes no line */
+function linesIn(root: string, modules: Modules, isCompared: boolean): string[] {
 	const isPublic = ({ module, text }: Export) =>
-		modules[module]?.length ? modules[module].includes(text) : released === undefined;
-	const files = sources(Object.keys(modules));
-	return withProject([...files.values()], (project) => {
+		modules[module]?.length ? modules[module].includes(text) : !isCompared;
+	const files = sources(root, Object.keys(modules));
+	const list = (project: Project) => {
 		const exports = [...files].flatMap(([module, path]) => exportsOf(project, module, path)).filter(isPublic);
-		const lines = linesOf(remembering(project.checker), exports, released !== undefined);
-		return [...lines, ...manifestLines([...files.keys()])];
-	});
+		return linesOf(remembering(project.checker), exports, isCompared);
+	};
+	return [...withProject([...files.values()], list, root), ...manifestLines(root, [...files.keys()])];
+}
+
+/** @param root of a release's sources @param modules those that it has made public for Moddable */
+export function releasedModuleLines(root: string, modules: Modules): string[] {
+	return linesIn(root, modules, false);
+}
+
+/** @param released the lines of a release with which they are compared @returns today's lines */
+export function moduleLines(released?: readonly string[]): string[] {
+	return linesIn(ROOT, released === undefined ? publicModules() : modulesOf(released), released !== undefined);
 }
