@@ -94,6 +94,11 @@ export class Site {
 		return result;
 	}
 
+	/** Lets board 2 write a key. */
+	put(key: string, value: string): Promise<unknown> {
+		return this.run(2, ({ cluster }) => cluster.put(key, value));
+	}
+
 	/** @returns the options of a job that drives the board's pin */
 	job({ output }: Kit) {
 		return { onStart: () => output.write(1), onStop: () => output.write(0) };

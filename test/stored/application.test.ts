@@ -1,4 +1,4 @@
-/** Today's boards go on from what the program of make-application.ts has stored with a release. */
+/** Today's boards go on from what the program of make.ts has stored with a release. */
 import assert from "node:assert/strict";
 import { type Kit, PIN, PROGRAM, Site } from "../release/site.ts";
 import { Golden } from "./golden.ts";

@@ -96,6 +96,14 @@ for (const golden of Golden.all())
 			assert.deepEqual(readSecrets(chip.flash), [parseKey(KEY)]);
 		});
 
+		if (existsSync(golden.path("waiting.flash.gz")))
+			it("starts the member of an ESP32 that waits for its key only with one", () => {
+				const bench = golden.board(golden.json("waiting-settings.json"), golden.bytes("waiting.flash.gz"));
+				assert.deepEqual(bench.roles(), ["no node"]);
+				bench.type(bench.chips[0], `key ${KEY}\rrestart`, 10_000);
+				assert.deepEqual(bench.roles(), ["this leader"]);
+			});
+
 		it("reads each setting of an ESP32", () => {
 			const states = golden.json<{ [state: string]: Texts }>("esp32-states.json");
 			const of = (state: string) => new Settings(storeOf(states[state]));

@@ -1,4 +1,4 @@
-/** Today's boards go on from what make-night.ts has stored with a release. */
+/** Today's boards go on from what make.ts has stored with a release. */
 import assert from "node:assert/strict";
 import { isDeepStrictEqual } from "node:util";
 import { PROGRAM_LEFT_OUT } from "../../core/wire/records.ts";
@@ -14,7 +14,7 @@ import { eventsOf } from "./well.ts";
 
 /** @param isCrash true if the boards keep their count of crashes, which a power cut clears */
 async function boot(golden: Golden, name: string, isCrash = false) {
-	// With the seed of make-night.ts, a boot would draw the nonce of a session that the store still has.
+	// With the seed of make.ts, a boot would draw the nonce of a session that the store still has.
 	const { boards, posts, site } = await startNight(2);
 	loadBoards(golden, name, site);
 	for (const board of boards.all) isCrash ? board.chip.crash() : board.powerOn();

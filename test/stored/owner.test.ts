@@ -1,4 +1,4 @@
-/** Today's boards go on from what make-owner.ts has stored with a release, and tell their owner the same. */
+/** Today's boards go on from what make.ts has stored with a release, and tell their owner the same. */
 import assert from "node:assert/strict";
 import { decode, encode } from "dns-packet";
 import { MDNS_GROUP, MDNS_PORT } from "../../host/testing/esp32/radio.ts";

@@ -7,6 +7,7 @@ import { readSecrets } from "../../core/journal/secret.ts";
 import type * as Alerts from "../../host/exports/alerts.ts";
 import type * as Page from "../../host/exports/page.ts";
 import type { Board, BoardsOptions } from "../../host/exports/testing.ts";
+import { askPage } from "../../host/testing/page.ts";
 import { NODE_CIPHER } from "../../platform/node/drivers/cipher.ts";
 import { type Kit, Site } from "../release/site.ts";
 
@@ -33,6 +34,11 @@ export function checkpointOf({ member }: Board): number {
 export function memoOf({ chip }: Board): { pace?: SavedPace; unstored?: string[][]; unanswered?: string } {
 	const { 5: pace, 6: unstored, 7: unanswered } = JSON.parse(chip.nvs.get("alertsMemo") || "[]");
 	return { pace, unstored, unanswered };
+}
+
+/** @returns what the page of board 2 says to this token */
+export async function stateOf(site: Site, token: string) {
+	return JSON.parse((await askPage(site.boards, site.board(2), "GET /state", { token })).text);
 }
 
 /** Stores a URL as `balsa alerts` does. */

@@ -1,6 +1,4 @@
 /** The flash and the settings of all boards of a program, as golden files whose names begin with the program's name. */
-import { writeFileSync } from "node:fs";
-import { gzipSync } from "node:zlib";
 import { PROGRAM, type Site } from "../release/site.ts";
 import type { Golden } from "./golden.ts";
 import type { Texts } from "./samples.ts";
@@ -15,14 +13,6 @@ export const UNATTENDED = {
 	boards: { clients: { program: PROGRAM, boards: 3, prefix: "sensors/" } },
 	options: (id: number) => (id === FAILING ? { awakeMs: AWAKE_MS } : {}),
 };
-
-export function keepBoards(golden: Golden, name: string, { boards: { all, clients } }: Site): void {
-	const keep = (file: string, content: Uint8Array | string) =>
-		writeFileSync(golden.path(file), content, { flag: "wx" });
-	const settings = Object.fromEntries([...all, ...clients].map(({ chip, id }) => [id, Object.fromEntries(chip.nvs)]));
-	keep(`${name}-settings.json`, `${JSON.stringify(settings, null, "\t")}\n`);
-	for (const { chip, id } of all) keep(`${name}-${id}.flash.gz`, gzipSync(chip.flash.bytes, { level: 9 }));
-}
 
 /** Switches all boards off, and gives them their golden flash and settings. */
 export function loadBoards(golden: Golden, name: string, site: Site): void {

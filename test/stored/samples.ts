@@ -1,5 +1,7 @@
 /** What the golden files hold. This code runs in the checkout that writes them, and in every later one that checks them. */
 import assert from "node:assert/strict";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import type { Cipher } from "../../core/ports.ts";
 import { DONE } from "../../core/reasons.ts";
 import { Keys, keyOfUser } from "../../core/secure/keys.ts";
@@ -10,6 +12,7 @@ import { BalsaClient } from "../../platform/node/client/client.ts";
 import { NODE_CIPHER } from "../../platform/node/drivers/cipher.ts";
 import { readClientFile } from "../../platform/node/files/secret-file.ts";
 import { BalsaMember } from "../../platform/node/member/member.ts";
+import { Program } from "../boards/program.ts";
 import { End, exchange } from "../core/secure/sealed-ends.ts";
 import { type Outcome, runCommand } from "../host/cli/in-process.ts";
 
@@ -82,6 +85,20 @@ export class LoneMember {
 			client.destroy();
 		}
 	}
+}
+
+/** Starts `balsa serve --app` for member 1 of a folder, with a job that drives a simulated pin. */
+export function servePump(data: string, address: string): Program {
+	const file = join(data, "pump.js");
+	writeFileSync(file, 'import Cluster from "balsa"; new Cluster().lead("pump").output(4).write(1);');
+	const words = ["--id", "1", "--data", data, "--peers", `1=${address}`, "--app", file];
+	return new Program(process.execPath, ["host/cli/balsa.mjs", "serve", ...words]);
+}
+
+/** Starts `balsa mqtt` for a cluster that is off. @param port of its member */
+export function bridge(url: string, clusterId: string, port: number): Program {
+	const words = ["--cluster", `1=127.0.0.1:${port}`, "--cluster-id", clusterId, "--prefix", "pump/", "--no-discovery"];
+	return new Program(process.execPath, ["host/cli/balsa.mjs", "mqtt", url, ...words]);
 }
 
 /** @returns salt, info and result of each derivation, by its purpose */

@@ -1,4 +1,4 @@
-/** Today's boards go on from what make-sump.ts has stored with a release. */
+/** Today's boards go on from what make.ts has stored with a release. */
 import assert from "node:assert/strict";
 import { BASE_LEVEL, HIGHEST_LEVEL } from "../../core/level.ts";
 import type { Problem } from "../../core/wire/problems.ts";
@@ -24,7 +24,7 @@ const NEWS_OF_THE_RAISE = [
 ];
 
 async function boot(golden: Golden, name: string) {
-	// With the seed of make-sump.ts, a boot would draw the nonce of a session that the store still has.
+	// With the seed of make.ts, a boot would draw the nonce of a session that the store still has.
 	const { boards, jobs, posts, site } = await startSump(2);
 	loadBoards(golden, name, site);
 	const board = site.board(2);

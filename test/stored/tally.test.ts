@@ -1,4 +1,4 @@
-/** Members with a state machine of their own, whose flash a release has written (make-tally.ts). */
+/** Members with a state machine of their own, whose flash a release has written (make.ts). */
 import assert from "node:assert/strict";
 import { TAGS_LEVEL } from "../../core/level.ts";
 import { PROFILE_A } from "../../core/limits.ts";

@@ -1,4 +1,4 @@
-/** Today's boards go on from what make-unattended.ts has stored with a release, and understand its spare path. */
+/** Today's boards go on from what make.ts has stored with a release, and understand its spare path. */
 import assert from "node:assert/strict";
 import { RESET_DEEP_SLEEP } from "../../core/text/resets.ts";
 import { PROGRAM_CRASHED } from "../../core/wire/records.ts";

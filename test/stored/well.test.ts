@@ -1,4 +1,4 @@
-/** Today's boards go on from what make-well.ts has stored with a release, and understand its orders for the Wi-Fi. */
+/** Today's boards go on from what make.ts has stored with a release, and understand its orders for the Wi-Fi. */
 import assert from "node:assert/strict";
 import { isDeepStrictEqual } from "node:util";
 import { outputReading } from "../../application/record/value.ts";

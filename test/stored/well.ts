@@ -51,10 +51,13 @@ export function serveWell(kit: Kit): void {
 	});
 }
 
+export function wordedEventsOf({ cluster }: Board) {
+	return eventsIn([0, 1, 2, 3].map((at) => cluster.get(EVENTS + at)).join("\n"));
+}
+
 /** @returns the stored events, without their wording */
-export function eventsOf({ cluster }: Board): object[] {
-	const shards = [0, 1, 2, 3].map((at) => cluster.get(EVENTS + at));
-	return eventsIn(shards.join("\n")).map((event) => ({ ...event, message: "" }));
+export function eventsOf(board: Board): object[] {
+	return wordedEventsOf(board).map((event) => ({ ...event, message: "" }));
 }
 
 /** Types a checked line on member 1. @returns the words of its response that have a name, as in "channel 6" */

@@ -1,6 +1,5 @@
 /** The ESP32's firmware on Node.js: all of its TypeScript, over natives and modules of the SDK that the caller gives. */
-import { existsSync } from "node:fs";
-import { basename, join } from "node:path";
+import { basename } from "node:path";
 import { compileFunction } from "node:vm";
 import { buildSync } from "esbuild";
 import { FOR_NODE, withConstants } from "../../build/for-node.mjs";
@@ -49,12 +48,4 @@ export function startFirmware(name: FirmwareName, modules: Modules): void {
 	const load = loaders.get(name) ?? compileFirmware(ENTRIES[name]);
 	loaders.set(name, load);
 	(load(modules, {})["default"] as () => void)();
-}
-
-/**
- * Tests mix today's boards with those of release 0.8.0, whose firmware formats a new chip from the values of its build.
- * @param root of the firmware's sources, if those are not today's
- */
-export function formatsItself(root: string | undefined): boolean {
-	return root !== undefined && existsSync(join(root, "firmware/board/first-boot.ts"));
 }
