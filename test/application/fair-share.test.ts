@@ -1,4 +1,4 @@
-/** Conditions 1 to 6 of application/recipes/fair/campaign.ts. Each has a test that notices its mutants. */
+/** Conditions 1 to 6 of application/recipes/fair/campaign.ts. */
 import assert from "node:assert/strict";
 import { ownProblems } from "../../application/problems/own.ts";
 import { type FairShareOptions, share } from "../../application/recipes/all.ts";

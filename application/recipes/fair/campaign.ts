@@ -7,45 +7,44 @@
  *   fuse/r000000000033 = 10 of 6-16, board 3     waits, because the claims are 36 of 32
  *   fuse/total = 32
  *
- * Loads that obey never exceed the total by more than their tolerances, under these conditions. The numbers in brackets
- * name the mutation tests of each condition (scripts/verify/mutants):
+ * Loads that obey never exceed the total by more than their tolerances, under these conditions:
  *
  * 1. A load is within its board's claim or its safe amount. A claim falls only after the program has confirmed the lower
- *    amount (350), a confirmation does not count while the load may still be rising (350b), and the outputs go off if
- *    the confirmation is late (350c).
- * 2. A board raises its amount only to a claim that it has written, and only if its copy of the store has that write
- *    (350d), and shows that all claims and safe amounts fit into the total (350e, 350f). Of all boards that have
+ *    amount, a confirmation does not count while the load may still be rising, and the outputs go off if
+ *    the confirmation is late.
+ * 2. A board raises its amount only to a claim that it has written, and only if its copy of the store has that write,
+ *    and shows that all claims and safe amounts fit into the total. Of all boards that have
  *    raised, the one with the latest copy has seen the claims of the others. So the loads fit.
- * 3. A claim outlasts its load. A board that cannot renew lowers to its safe amount (350g), while the cluster keeps its
- *    lease until the load has had its response time to ramp down (350h). The board does not revoke the lease meanwhile
- *    (350m), nor at its next boot (350i).
- * 4. A waiter of `share` counts if it is older (350j). A younger one does not start, because it cannot parse a claim as
+ * 3. A claim outlasts its load. A board that cannot renew lowers to its safe amount, while the cluster keeps its
+ *    lease until the load has had its response time to ramp down. The board does not revoke the lease meanwhile,
+ *    nor at its next boot.
+ * 4. A waiter of `share` counts if it is older. A younger one does not start, because it cannot parse a claim as
  *    a number, and takes it for the whole budget.
  *
  * When the total falls, the claims exceed it, so by condition 2 no board that knows the new total raises its amount.
  * The loads fit again after the lease and the response time:
  *
- * 5. A board relies on a renewal only once its copy has the revision in the renewal's answer (350k). So within the
+ * 5. A board relies on a renewal only once its copy has the revision in the renewal's answer. So within the
  *    lease, it sees the new total or falls back as in condition 3.
  * 6. Boards that see the new total with the same waiters lower to fair amounts, which add up to it. A board that has
- *    missed that state could compute another division. It lowers to what the claims of the others leave instead (350l).
+ *    missed that state could compute another division. It lowers to what the claims of the others leave instead.
  *
  * With several limits, such as mains phases, 1 to 6 hold for each of them:
  *
  * 7. One key has a load's claim on all its limits, so a load never holds some limits while it waits for others. A raise
- *    needs room on each (351), and a safe amount counts only if each limit lists it (351b). A claim on unknown limits
- *    counts on all (351c).
+ *    needs room on each, and a safe amount counts only if each limit lists it. A claim on unknown limits
+ *    counts on all.
  * 8. A fair amount depends on all totals. So for condition 6, a board that finds several totals changed lowers for each
- *    intermediate state (351d).
+ *    intermediate state.
  *
  * Loads and meters may fail:
  *
- * 9. A reading confirms an amount only within the tolerance (352). For condition 1, the end of an output's minimum off
- *    time counts as a raise (352b).
- * 10. A load that reads higher for the response time loses its outputs (352c), also if it pauses in between (352d) or the
- *    program hangs meanwhile (352e). The load is then locked out for at least ten response times (352f). Without a
- *    tolerance, a confirmation may be a mere upper bound, so it counts only if it clearly overloads a limit (352g).
- * 11. A board relies on a total only while it is fresh, and then falls back as in condition 3 (352h).
+ * 9. A reading confirms an amount only within the tolerance. For condition 1, the end of an output's minimum off
+ *    time counts as a raise.
+ * 10. A load that reads higher for the response time loses its outputs, also if it pauses in between or the
+ *    program hangs meanwhile. The load is then locked out for at least ten response times. Without a
+ *    tolerance, a confirmation may be a mere upper bound, so it counts only if it clearly overloads a limit.
+ * 11. A board relies on a total only while it is fresh, and then falls back as in condition 3.
  *
  * Two boards may have one id, and the division has room for only one of them:
  *

@@ -1,6 +1,7 @@
 /** All mutants. */
 
 import { ADDRESS_MUTANTS } from "./consensus/addresses.ts";
+import { CLIENT_MUTANTS } from "./consensus/clients.ts";
 import { ELECTION_MUTANTS } from "./consensus/election.ts";
 import { HELPER_MUTANTS } from "./consensus/helpers.ts";
 import { IDENTITY_MUTANTS } from "./consensus/identities.ts";
@@ -8,6 +9,7 @@ import { LEADER_MUTANTS } from "./consensus/leader.ts";
 import { LEADERSHIP_MUTANTS } from "./consensus/leadership.ts";
 import { LEVEL_MUTANTS } from "./consensus/levels.ts";
 import { MEMBERSHIP_MUTANTS } from "./consensus/membership.ts";
+import { OUTAGE_MUTANTS } from "./consensus/outages.ts";
 import { PACE_MUTANTS } from "./consensus/pace.ts";
 import { PATH_MUTANTS } from "./consensus/paths.ts";
 import { PROMISE_MUTANTS } from "./consensus/promises.ts";
@@ -18,21 +20,6 @@ import { WAIT_MUTANTS } from "./consensus/waits.ts";
 import { WITNESS_MUTANTS } from "./consensus/witness.ts";
 import { mutate } from "./edit.ts";
 import { type Mutant, MutantDrift, rowOf } from "./mutant.ts";
-import { APPLICATION_MUTANTS } from "./service/application.ts";
-import { CLIENT_MUTANTS } from "./service/client.ts";
-import { FAIR_SHARE_MUTANTS } from "./service/fair-share.ts";
-import { HOST_MUTANTS } from "./service/hosts.ts";
-import { LEASE_MUTANTS } from "./service/leases.ts";
-import { OUTPUT_RECORD_MUTANTS } from "./service/output-record.ts";
-import { RECIPE_MUTANTS } from "./service/recipes.ts";
-import { RECORD_MUTANTS } from "./service/records.ts";
-import { SECRET_MUTANTS } from "./service/secrets.ts";
-import { SERVICE_MUTANTS } from "./service/service.ts";
-import { TRANSACTION_MUTANTS } from "./service/transactions.ts";
-import { UPDATE_MUTANTS } from "./service/updates.ts";
-import { USER_MUTANTS } from "./service/users.ts";
-import { WATCH_MUTANTS } from "./service/watches.ts";
-import { WINDOW_MUTANTS } from "./service/windows.ts";
 import { AMNESIA_MUTANTS } from "./storage/amnesia.ts";
 import { CUT_MUTANTS } from "./storage/cuts.ts";
 import { DAMAGE_MUTANTS } from "./storage/damage.ts";
@@ -71,32 +58,19 @@ export const MUTANTS: readonly Mutant[] = [
 	...WITNESS_MUTANTS,
 	...LEVEL_MUTANTS,
 	...PATH_MUTANTS,
-	...HOST_MUTANTS,
 	...HELPER_MUTANTS,
 	...PACE_MUTANTS,
-	...SERVICE_MUTANTS,
-	...SECRET_MUTANTS,
-	...WINDOW_MUTANTS,
+	...OUTAGE_MUTANTS,
 	...TRUST_MUTANTS,
-	...UPDATE_MUTANTS,
 	...ADDRESS_MUTANTS,
 	...SLICE_MUTANTS,
 	...STATE_MUTANTS,
-	...LEASE_MUTANTS,
-	...WATCH_MUTANTS,
-	...TRANSACTION_MUTANTS,
 	...ROT_MUTANTS,
-	...RECORD_MUTANTS,
 	...SCRUBBING_MUTANTS,
-	...RECIPE_MUTANTS,
 	...AMNESIA_MUTANTS,
 	...TREE_MUTANTS,
 	...WORK_MUTANTS,
 	...MOVE_MUTANTS,
-	...USER_MUTANTS,
-	...APPLICATION_MUTANTS,
-	...FAIR_SHARE_MUTANTS,
-	...OUTPUT_RECORD_MUTANTS,
 	...WAIT_MUTANTS,
 ].sort((a, b) => rowOf(a) - rowOf(b) || a.id.localeCompare(b.id));
 

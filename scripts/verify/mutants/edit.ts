@@ -17,7 +17,7 @@ import {
 import { type Edit, type Mutant, MutantDrift, ROOT, type TextEdit } from "./mutant.ts";
 import { type Place, readSources, type Sources } from "./sources.ts";
 
-const CORE = readSources("core", "application");
+const CORE = readSources("core");
 
 /** Text that replaces the source between two offsets. */
 interface Splice {

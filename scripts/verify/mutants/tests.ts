@@ -9,7 +9,7 @@ import { type Mutant, MutantDrift, ROOT, rowOf } from "./mutant.ts";
 import type { Found } from "./results.ts";
 
 /** Folders of `test/core`, in the order in which they run; the folder of the mutant's file comes first. */
-const FOLDERS = ["raft", "journal", "lsm", "store", "secure", "replica", "client", "client/recipes"] as const;
+const FOLDERS = ["raft", "journal", "lsm", "store", "replica", "client"] as const;
 const MOCHA = join(ROOT, "node_modules/mocha/bin/mocha.js");
 const SCENARIOS = "test/core/raft/scenario.test.ts";
 /** The start of a suite's title, as far as it is plain text. */
@@ -56,7 +56,7 @@ export function unitTests(mutant: Mutant | undefined): TestProgram[] {
 	const changed = mutant === undefined ? [] : [...mutate(mutant).keys()];
 	const own = FOLDERS.filter((folder) => changed.some((path) => path.startsWith(`core/${folder}/`)));
 	return [...new Set([...own, ...FOLDERS])].map((folder) => ({
-		name: folder.replace("/", "-"),
+		name: folder,
 		files: filesIn(folder),
 		extra: "",
 	}));

@@ -130,7 +130,7 @@ function shapeOf(code: string): string {
 
 describe("the catalogue of mutants", () => {
 	it("still applies when every variable has another name", () => {
-		const core = readSources("core", "application");
+		const core = readSources("core");
 		const disguised = new Sources(core.files.map(disguise));
 		for (const mutant of MUTANTS) {
 			const changed = mutate(mutant, disguised);

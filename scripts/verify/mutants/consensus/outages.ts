@@ -1,7 +1,7 @@
-/** Mistakes that interrupt the service although enough nodes are alive: numbers from 92 on. */
+/** Mistakes that interrupt the service although enough nodes are alive. */
 import type { Mutant } from "../mutant.ts";
 
-export const SERVICE_MUTANTS: readonly Mutant[] = [
+export const OUTAGE_MUTANTS: readonly Mutant[] = [
 	{
 		id: "92",
 		name: "a leader judges a change by the members that join, not by those that stay",
@@ -215,5 +215,19 @@ export const SERVICE_MUTANTS: readonly Mutant[] = [
 		oracle: "L",
 		why: "on flash each term begins another record, so the log overflows and the node stops",
 		edits: [{ in: "onAppendRequest", find: "previousTerm === node.term", replace: "true" }],
+	},
+	{
+		id: "74m",
+		name: "a resting leader lets a watch wait",
+		oracle: "L",
+		why: "it cannot tell its age, so the client does not know whether it would hear of a change",
+		edits: [{ in: "isIdle", find: "if (node.quiescence.watches > 0) return false;", replace: "" }],
+	},
+	{
+		id: "130i",
+		name: "a cluster with leases quiesces",
+		oracle: "L",
+		why: "nobody counts the time while the leader sleeps, so the lease of a holder that died never ends",
+		edits: [{ in: "isIdle", find: "if (node.quiescence.leases.count > 0) return false;", replace: "" }],
 	},
 ];

@@ -1,4 +1,4 @@
-/** Mistakes with sessions and clients, and with numbers in JavaScript: pitfalls 71 to 73. */
+/** Mistakes with sessions, watches and numbers in JavaScript: pitfalls 71 to 74. */
 import type { Mutant } from "../mutant.ts";
 
 export const CLIENT_MUTANTS: readonly Mutant[] = [
@@ -144,5 +144,38 @@ export const CLIENT_MUTANTS: readonly Mutant[] = [
 		oracle: "S2",
 		why: "it reuses bytes that the flash and a peer still need",
 		edits: [{ in: "onAppendRequest", find: "node.persistence.durableIndex", replace: "node.log.lastIndex" }],
+	},
+	{
+		id: "74",
+		name: "a watch may begin at the compacted revision",
+		oracle: "S5",
+		why: "etcd#18089, etcd#19179: the deletions of that revision are forgotten, and nobody says so",
+		edits: [
+			{
+				in: "Watches.look",
+				find: "first <= store.history.compacted",
+				replace: "first < store.history.compacted",
+			},
+		],
+	},
+	{
+		id: "74b",
+		name: "a watch that falls behind the history goes on with what is left",
+		oracle: "S5",
+		why: "etcd#17529: events are lost across a compaction, where the client must be told",
+		edits: [{ in: "Watches.look", find: "first <= store.history.compacted", replace: "false" }],
+	},
+	{
+		id: "74i",
+		name: "a node that begins from a snapshot does not know where its history begins",
+		oracle: "S5",
+		why: "etcd#15271: a watch of a forgotten revision is served after a restart, without its events",
+		edits: [
+			{
+				in: "StoreReader.begin",
+				find: "store.history.compacted = this.compacted;",
+				replace: "",
+			},
+		],
 	},
 ];
