@@ -40,11 +40,7 @@ const GROUPS = {
 		["takeover", node("test/release/takeover/main.ts"), "how soon the job of a dead board moves"],
 	],
 	"On emulated boards": [
-		["allocation", onBoards("scripts/harness/allocation.ts"), "boards allocate nothing in steady state"],
-		["attack", onBoards("scripts/verify/attack.ts"), "boards with a key ignore replayed and forged datagrams"],
-		["chaos", onBoards("scripts/verify/chaos.ts"), "power cuts under load lose no acknowledged write"],
 		["demo", onBoards("scripts/verify/demo.ts"), "five boards elect, commit, fail and heal, step by step"],
-		["flood", onBoards("scripts/measure/flood.ts"), "clients are served while the boards are flooded"],
 		[
 			"gateway-flood",
 			afterSetup("--modules", node("scripts/measure/gateway-flood.ts")),
@@ -61,18 +57,11 @@ const GROUPS = {
 			"where a board spends its instructions",
 		],
 		[
-			"large",
-			afterSetup("", node("scripts/verify/large.ts")),
-			"profile F keeps 10,000 keys through a power cut and a replacement",
-		],
-		[
 			"page",
 			"node host/build/setup.mjs --browser && BALSA_FLOOD_SECONDS=600 mocha --config=test/boards/.mocharc.json --forbid-pending --reporter=list test/boards/page.test.ts",
 			"the boards' own page outlives a board, and twenty clients do not disturb the job",
 		],
-		["rolling", onBoards("scripts/verify/rolling.ts"), "members are replaced while clients write"],
-		["soak", onBoards("scripts/verify/soak.ts"), "boards serve for hours under faults"],
-		["updates", onBoards("scripts/verify/updates.ts"), "rolling updates survive bad images and power cuts"],
+		["soak", onBoards("scripts/verify/soak.ts"), "boards under load lose nothing in power cuts, floods, updates and changes of members"],
 	],
 	"On real boards": [
 		[

@@ -1,23 +1,19 @@
 /**
- * `npm run check -- allocation`: measures what five emulated boards allocate while they work. In steady state that must be
+ * Measures what five emulated boards allocate while they work. In steady state that must be
  * nothing, neither for an entry nor for a message, so that there is never any garbage to collect.
  */
 import { PROFILE_M } from "../../core/limits.ts";
 import { expect } from "../../host/emulator/expect.ts";
 import { MEMBERS } from "../../host/emulator/local-cluster.ts";
-import { npmCommand } from "../../host/terminal/npm-command.ts";
-import { integer } from "../../host/terminal/parse.ts";
 import type { Status } from "../../platform/node/client/client.ts";
-import { type Boards, withBoards } from "./boards/boards.ts";
+import type { Boards } from "./boards/boards.ts";
 import { LeaseHolder } from "./boards/lease-holder.ts";
-import { plural, runProgram, seconds } from "./boards/program.ts";
 import { Watchers } from "./boards/watchers.ts";
 import { Writers } from "./boards/writers.ts";
 
 const WRITERS = 8;
 /** Keys that are watched at each board meanwhile: as many as a board has watches. */
 const WATCHED = Array.from({ length: PROFILE_M.watches }, (_, at) => `a${at % WRITERS}/${Math.floor(at / WRITERS)}`);
-const ENTRIES = 10_000;
 /** More than the number of entries between two snapshots (core/limits.ts), so that each board has taken one. */
 const WARM_UP = PROFILE_M.snapshotEvery + 200;
 
@@ -29,12 +25,9 @@ function difference(id: number, before: Status, after: Status) {
 		id,
 		entries: of("entriesApplied"),
 		messages: of("datagramsReceived", "datagramsSent"),
-		snapshots: of("snapshotsTaken"),
-		flashErases: of("flashErases"),
 		slots: of("slotsAllocated"),
 		chunkBytes: of("chunkBytesAllocated"),
 		collections: of("collections"),
-		heapUsedBytes: after.heapUsedBytes,
 	};
 }
 
@@ -43,7 +36,7 @@ function difference(id: number, before: Status, after: Status) {
  * reads. Meanwhile all leases live, and clients watch as many keys at each board as it has watches.
  * @throws Unmet if a board allocated memory, collected garbage, or did not do the work
  */
-export async function expectNothingAllocated(boards: Boards, entries: number) {
+export async function expectNothingAllocated(boards: Boards, entries: number): Promise<void> {
 	const settled = async () => {
 		await boards.settle(MEMBERS);
 		return boards.statuses(MEMBERS);
@@ -57,10 +50,8 @@ export async function expectNothingAllocated(boards: Boards, entries: number) {
 	const before = await settled();
 	const eventsBefore = eventsTold();
 	const keptBefore = holder.kept;
-	const readsBefore = writers.sum((writer) => writer.reads);
-	const milliseconds = Math.round(await writers.work(entries));
+	await writers.work(entries);
 	const after = await settled();
-	const reads = writers.sum((writer) => writer.reads) - readsBefore;
 	const events = eventsTold() - eventsBefore;
 	const keepAlives = holder.kept - keptBefore;
 	for (const each of watchers) await each.close();
@@ -76,23 +67,4 @@ export async function expectNothingAllocated(boards: Boards, entries: number) {
 		const seen = `${slots} slots, ${chunkBytes} chunk bytes, ${collections} collections`;
 		expect(slots + chunkBytes + collections === 0, `board ${id} to allocate nothing for ${work}`, seen);
 	}
-	return { entries, reads, events, keepAlives, milliseconds, boards: reports };
-}
-
-if (import.meta.main) {
-	const command = npmCommand(
-		"check -- allocation",
-		"Commits entries on five emulated boards, with some reads, and checks that nothing is allocated.",
-	).option("--entries <n>", "number of entries between two readings of the counters", integer(1, 10_000_000), ENTRIES);
-	await runProgram<{ readonly entries: number }>(command, async ({ entries }, say) => {
-		const report = await withBoards("allocation", (boards) => expectNothingAllocated(boards, entries));
-		say(
-			`${plural(entries, "entry")} committed, ${plural(report.reads, "read")} served, ${plural(report.events, "event")} told and ${plural(report.keepAlives, "keep-alive")} confirmed in ${seconds(report.milliseconds)}`,
-		);
-		for (const board of report.boards)
-			say(
-				`  board ${board.id}: ${board.entries} entries, ${board.messages} messages, ${board.snapshots} snapshots, ${board.flashErases} erases: 0 slots, 0 chunk bytes, 0 collections`,
-			);
-		return report;
-	});
 }

@@ -1,29 +1,13 @@
-/**
- * `npm run check -- updates`: rolling updates of five boards while clients write, with bad images and power cuts. No acknowledged
- * write may be lost, and each board must always boot an image that works.
- */
-import { randomInt } from "node:crypto";
+/** Editions of the boards' firmware, good and bad, and their way to the boards with `balsa update`. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { buildFirmware, buildProgress } from "../../host/build/board-firmware.ts";
 import { main } from "../../host/cli/main.ts";
-import { expect, pause } from "../../host/emulator/expect.ts";
+import { expect } from "../../host/emulator/expect.ts";
 import { MEMBERS } from "../../host/emulator/local-cluster.ts";
 import { statePath } from "../../host/emulator/state.ts";
-import { npmCommand } from "../../host/terminal/npm-command.ts";
-import { integer } from "../../host/terminal/parse.ts";
-import { Random } from "../../sim/random.ts";
-import { type Boards, SMALL_JOURNAL, withBoards } from "../harness/boards/boards.ts";
+import type { Boards } from "../harness/boards/boards.ts";
 import { balsa } from "../harness/boards/command.ts";
-import { plural, runProgram, type Say, seconds } from "../harness/boards/program.ts";
-import { Writers } from "../harness/boards/writers.ts";
-
-interface Options {
-	readonly rounds: number;
-	readonly seed: number;
-	readonly eraseMs: number;
-	readonly smallJournal?: boolean;
-}
 
 /** By profile. */
 const EDITIONS = {
@@ -32,12 +16,6 @@ const EDITIONS = {
 };
 /** As in firmware/edition.ts. */
 const BLANK_EDITION = "edition ................";
-const FLAWS = ["crashes", "hangs", "is deaf"];
-const ROUNDS_PER_FLAW = 4;
-/** The stages that `balsa update` prints, and the longest time from each to a power cut. */
-const STAGES = Object.entries({ drains: 50, "receives, 0": 2000, "receives, 8": 1000, verifies: 500, catches: 200 });
-const CUTS_PER_ROUND = 3;
-const WRITE_PAUSE_MS = 50;
 const PATIENCE_MS = 60_000;
 
 /** Makes editions of the firmware, sends them to the boards, and checks what runs. */
@@ -100,83 +78,4 @@ export class Updates {
 			expect(printed.includes(`edition ${name}\n`), `board ${id} to boot edition ${name}`, printed);
 		}
 	}
-}
-
-/**
- * Updates all boards. Most cuts hit the board whose turn it is; the others hit any board, or all. A cut during a trial
- * ends the command, and it is repeated as a person would do.
- */
-async function sendWithCuts(run: Updates, path: string, random: Random): Promise<{ cuts: number; repeats: number }> {
-	const pick = <Item>(items: readonly Item[]) => items[random.below(items.length)];
-	const planned = new Set(
-		Array.from({ length: CUTS_PER_ROUND }, () => {
-			const [id, [stage, delayMsMax]] = [pick(MEMBERS), pick(STAGES)];
-			const victims = pick([[id], [id], [id], [pick(MEMBERS)], MEMBERS]);
-			return { line: `member ${id} ${stage}`, delayMs: random.below(delayMsMax), victims };
-		}),
-	);
-	let cutting = Promise.resolve();
-	const hear = (line: string) => {
-		for (const cut of planned)
-			if (line.startsWith(cut.line) && planned.delete(cut))
-				cutting = cutting.then(() => pause(cut.delayMs)).then(() => run.cutPower(cut.victims));
-	};
-	for (let repeats = 0; ; repeats++) {
-		const error = await run.send([path], hear);
-		await cutting;
-		const cuts = CUTS_PER_ROUND - planned.size;
-		if (error === "") return { cuts, repeats };
-		expect(repeats < cuts && /ROLLED_BACK|CONFLICT/.test(error), "only a power cut to stop a good image", error);
-	}
-}
-
-async function updates(boards: Boards, { eraseMs, rounds, seed, smallJournal }: Options, say: Say) {
-	const random = new Random(seed);
-	const run = await Updates.build(boards, smallJournal ? "A" : "M");
-	const totals = { seed, rounds, badImages: 0, cuts: 0, repeats: 0 };
-	boards.cluster.setEraseTime(undefined, eraseMs);
-	await boards.leader(MEMBERS);
-	const writers = await Writers.open(boards, "w", 3, PATIENCE_MS);
-	for (let round = 1; round <= rounds; round++) {
-		writers.start(WRITE_PAUSE_MS);
-		if (round % ROUNDS_PER_FLAW === 1) {
-			const flaw = FLAWS[totals.badImages++ % FLAWS.length];
-			await run.sendBad(flaw);
-			say(`an image that ${flaw}: the first board returned to its old one`);
-		}
-		const startMs = performance.now();
-		const { cuts, repeats } = await sendWithCuts(run, run.edition(`${round}`), random);
-		const took = seconds(performance.now() - startMs);
-		totals.cuts += cuts;
-		totals.repeats += repeats;
-		await run.expectEdition(`${round}`, MEMBERS);
-		await writers.stop();
-		await writers.readBack(MEMBERS);
-		say(
-			`update ${round}: ${took}, ${plural(cuts, "power cut")}, ${plural(repeats, "repeat")}; ${plural(writers.acknowledged, "write")} so far`,
-		);
-	}
-	return { ...totals, acknowledged: writers.acknowledged };
-}
-
-if (import.meta.main) {
-	const command = npmCommand(
-		"check -- updates",
-		"Updates the firmware of five emulated boards under load, again and again, with bad images and power cuts. Checks that no write is lost and that each board boots.",
-	)
-		.option("--rounds <n>", "number of updates of all boards", integer(1, 1000), 20)
-		.option("--seed <n>", "chooses the power cuts (default: any)", integer(1, 0xffffffff))
-		.option("--erase-ms <n>", "time of a sector erase; a real chip takes 45", integer(1, 400), 2)
-		.option(...SMALL_JOURNAL);
-	await runProgram<Options>(command, async ({ seed = randomInt(1, 2 ** 32), ...options }, say) => {
-		say(`seed ${seed}`);
-		const profile = options.smallJournal ? "A" : "M";
-		const report = await withBoards("updates", (boards) => updates(boards, { ...options, seed }, say), true, profile);
-		const { acknowledged, badImages, cuts, repeats, rounds } = report;
-		say(
-			`${plural(rounds, "update")}, ${plural(badImages, "bad image")}, ${plural(cuts, "power cut")}, ${plural(repeats, "repeat")} of the command.`,
-		);
-		say(`${plural(acknowledged, "write")} acknowledged, 0 lost; each board booted each good image.`);
-		return report;
-	});
 }

@@ -1,4 +1,4 @@
-/** Five real boards at work allocate nothing: a thousand entries here, ten thousand by `npm run check -- allocation`. */
+/** Five real boards at work allocate nothing. */
 import { expectNothingAllocated } from "../../scripts/harness/allocation.ts";
 import { withBoards } from "../../scripts/harness/boards/boards.ts";
 

@@ -25,12 +25,6 @@ const STATUS_MS = 1500;
 /** Time limit for boards that hear each other to catch up. */
 const SETTLE_MS = 60_000;
 
-/** The option of a check that chooses profile A. */
-export const SMALL_JOURNAL = [
-	"--small-journal",
-	"boards of profile A with the journal of 448 KiB that `balsa esp32 build --flash 4` gives them",
-] as const;
-
 /** Statuses by member id, without members that are off or do not answer. */
 export type Statuses = ReadonlyMap<number, Status>;
 

@@ -1,4 +1,4 @@
-/** Shared by the commands with five boards: `npm run check -- demo`, chaos, rolling, allocation and flood. */
+/** Shared by the commands with five boards: the demo and the soak. */
 import type { Command } from "commander";
 import { checkTools } from "../../../host/emulator/machines/emulator.ts";
 import { endingCode, onEnding } from "../../../host/system/ending.ts";

@@ -83,9 +83,14 @@ export class Writers {
 		if (this.#failure !== undefined) throw this.#failure;
 	}
 
-	/** @throws Unmet like `check` */
-	async stop(): Promise<void> {
+	/** Lets them begin no further call. */
+	halt(): void {
 		for (const writer of this.#all) writer.stop();
+	}
+
+	/** Does the same, and waits for their last calls. @throws Unmet like `check` */
+	async stop(): Promise<void> {
+		this.halt();
 		await this.#running;
 		this.check();
 	}

@@ -6,9 +6,9 @@ import { MEMBERS } from "../../../host/emulator/local-cluster.ts";
 import { PARTITION_BYTES } from "../../../platform/node/drivers/flash.ts";
 import { Refusal } from "../../../platform/node/refusal.ts";
 import type { Random } from "../../../sim/random.ts";
-import type { Boards } from "./boards.ts";
-import { balsa } from "./command.ts";
-import type { Writers } from "./writers.ts";
+import type { Boards } from "../../harness/boards/boards.ts";
+import { balsa } from "../../harness/boards/command.ts";
+import type { Writers } from "../../harness/boards/writers.ts";
 
 const DAMAGES = [
 	"flipped bits",

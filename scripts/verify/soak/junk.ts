@@ -1,4 +1,4 @@
-/** Creates thousands of datagrams that a member must drop, for floods. */
+/** Creates thousands of datagrams that a member without a key must drop, for floods. */
 
 import { DATAGRAM_BYTES } from "../../../core/limits.ts";
 import { APPEND_RESPONSE } from "../../../core/raft/data/messages.ts";
@@ -6,13 +6,13 @@ import { BODY_OFFSET, Frame, HELLO_FLAG, TAG_BYTES } from "../../../core/wire/fr
 import type { Incarnation } from "../../../platform/node/client/membership.ts";
 import type { ClusterId } from "../../../platform/node/drivers/cluster-id.ts";
 import { Random } from "../../../sim/random.ts";
-import type { Recorded } from "./recorded.ts";
+import type { Recorded } from "../../harness/boards/recorded.ts";
 
 /** Kinds of datagrams in a flood. */
 export const FLOOD_KINDS = Object.freeze(["random", "mutated", "other-cluster", "wrong-tag", "stranger"] as const);
-export type FloodKind = (typeof FLOOD_KINDS)[number];
+type FloodKind = (typeof FLOOD_KINDS)[number];
 
-export interface FloodSource extends ClusterId {
+interface FloodSource extends ClusterId {
 	readonly recorded: readonly Recorded[];
 	readonly seed: number;
 }
