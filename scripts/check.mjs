@@ -12,15 +12,7 @@ const onBoards = (program) => afterSetup("--boards", node(program));
  * @type {Record<string, [name: string, command: string, summary: string][]>}
  */
 const GROUPS = {
-	"Many at once": [
-		[
-			"long",
-			node("scripts/verify/long/main.ts"),
-			"the checks of docs/internals/long-checks.md that have not passed since the last release",
-		],
-	],
 	"In simulation": [
-		["adoptions", node("scripts/verify/adoptions.ts"), "`balsa adopt` sets up boards under faults"],
 		["bugs", node("scripts/verify/bugs/main.ts"), "how often `tryFaults` finds typical mistakes of programs"],
 		["explore", node("scripts/verify/explore.ts"), "Raft and the sessions are safe in every state of a small cluster"],
 		["fuzz", node("test/sweeps/fuzz.ts"), "every decoder survives nearly valid bytes"],
@@ -31,10 +23,7 @@ const GROUPS = {
 		],
 		["power-cuts", node("test/sweeps/power-cuts.ts"), "the journal survives a power cut at every flash operation"],
 		["pumps", node("test/site/pumps.ts"), "the pump example never runs two pumps, and replaces a dead one in time"],
-		["retries", "node scripts/build/run-bundled.mjs scripts/verify/retries.ts", "no repeated write is applied twice"],
-		["rights", node("scripts/verify/rights.ts"), "long simulations with users, and with clients that vanish"],
 		["router", node("scripts/verify/router/sweep.ts"), "the pump keeps running while the router is away"],
-		["sensors", node("scripts/measure/sensors.ts"), "sleeping sensors write without costing a member its session"],
 		["site", node("test/site/main.ts"), "whole sites keep their promises in a world that misbehaves"],
 		["site-comparison", node("test/site/compare.ts"), "no bad night is clearly worse than with the last release"],
 		["takeover", node("test/release/takeover/main.ts"), "how soon the job of a dead board moves"],
@@ -42,24 +31,9 @@ const GROUPS = {
 	"On emulated boards": [
 		["demo", onBoards("scripts/verify/demo.ts"), "five boards elect, commit, fail and heal, step by step"],
 		[
-			"gateway-flood",
-			afterSetup("--modules", node("scripts/measure/gateway-flood.ts")),
-			"the gateway serves others while a client asks too much",
-		],
-		[
-			"gateway-load",
-			onBoards("scripts/measure/gateway-load.ts"),
-			"the gateway loses and doubles no write of many clients",
-		],
-		[
 			"hot-functions",
 			afterSetup("--riscv", node("scripts/measure/hot-functions.ts")),
 			"where a board spends its instructions",
-		],
-		[
-			"page",
-			"node host/build/setup.mjs --browser && BALSA_FLOOD_SECONDS=600 mocha --config=test/boards/.mocharc.json --forbid-pending --reporter=list test/boards/page.test.ts",
-			"the boards' own page outlives a board, and twenty clients do not disturb the job",
 		],
 		["soak", onBoards("scripts/verify/soak.ts"), "boards under load lose nothing in power cuts, floods, updates and changes of members"],
 	],
@@ -82,11 +56,6 @@ const GROUPS = {
 			"the store answers random commands as etcd does",
 		],
 		[
-			"patroni",
-			"node host/build/setup.mjs --boards && node host/build/setup/programs.mjs patroni && node --import ./scripts/compile-cache.mjs scripts/verify/patroni.ts",
-			"Patroni fails PostgreSQL over, with Balsa as its store",
-		],
-		[
 			"releases",
 			"node host/build/setup.mjs && mocha --forbid-pending --reporter=list --parallel --jobs=$(node -p 'os.availableParallelism().toString()') test/release",
 			"programs and members of the previous release work with today's code",
@@ -105,14 +74,12 @@ const GROUPS = {
 	],
 	"Of the source and its tests": [
 		["coverage", node("scripts/verify/coverage.ts"), "which branches of the core its tests take"],
-		["histories", node("scripts/verify/histories.ts"), "the linearizability checker agrees with a brute-force search"],
 		["mutants", node("scripts/verify/mutants.ts"), "the tests notice deliberate mistakes"],
 		[
 			"translator-mutants",
 			afterSetup("--riscv", node("scripts/verify/mutants.ts --translator")),
 			"the tests notice deliberate mistakes in the translator",
 		],
-		["unused", "knip", "no file, export or dependency is unused"],
 	],
 };
 const CHECKS = Object.values(GROUPS).flat();

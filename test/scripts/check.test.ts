@@ -18,7 +18,7 @@ describe("npm run check", () => {
 	});
 
 	it("passes options on as they are, and has the output and the exit code of the check", () => {
-		const ran = npmRun("check", "histories", "--two $words");
+		const ran = npmRun("check", "fuzz", "--two $words");
 		assert.match(ran.stderr, /unknown option '--two \$words'/);
 		assert.equal(ran.status, 2);
 	});

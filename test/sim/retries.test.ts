@@ -5,7 +5,7 @@ import { runRetries, WriteOrder } from "../../sim/run/retries.ts";
 import type { World } from "../../sim/world/world.ts";
 
 describe("writes that clients repeat on a bad network", () => {
-	it("are applied at most once, and once if they are acknowledged (npm run check -- retries has a million)", () => {
+	it("are applied at most once, and once if they are acknowledged", () => {
 		const { copies, cuts, retries, unknown, writes } = runRetries(1, 2000);
 		assert.ok(
 			retries >= 2000 && copies > 1000 && writes > 500,

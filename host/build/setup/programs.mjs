@@ -1,7 +1,7 @@
 /**
  * Programs of Debian for tests, in folders of build/: a real etcd to compare Balsa with (also for `npm run check -- oracle`), a
  * client of it, an MQTT broker, and what checks and runs the files of ops/. They are unpacked and not installed, because the installed
- * packages start services. With the argument `go` or `patroni`, this program fetches that in their place.
+ * packages start services.
  */
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -37,28 +37,6 @@ const FOLDERS = {
 		packages: ["systemd", "libsystemd-shared", "libapparmor1", "libip4tc2", "libkmod2"],
 		programs: { "systemd-analyze": "--version" },
 		others: /^usr\/lib\/[^/]+\/(systemd\/)?lib[^/]+\.so[.\d]*$/,
-	},
-};
-
-const ON_DEMAND = {
-	// With the sources of etcd/raft, for `npm run bench -- --etcd-raft`.
-	go: {
-		packages: [
-			"golang-1.19-go",
-			"golang-1.19-src",
-			"golang-etcd-server-dev",
-			"golang-github-gogo-protobuf-dev",
-			"golang-github-golang-protobuf-1-3-dev",
-		],
-		programs: {},
-		others: /^usr\/(lib\/go-1\.19|share\/(go-1\.19|gocode))$/,
-	},
-	// For `npm run check -- patroni`.
-	patroni: {
-		packages: ["patroni", "python3-etcd", "postgresql"],
-		hasNeeds: true,
-		programs: {},
-		others: /^usr\/(lib|share\/postgresql)$/,
 	},
 };
 
@@ -104,8 +82,8 @@ function unpack(folder, draft, { hasNeeds, others, packages, programs }) {
  * Without them, the tests that need them are skipped.
  * @param {string} build folder that gets a folder for each
  */
-export function setUpPrograms(build, folders = FOLDERS) {
-	for (const [name, wanted] of Object.entries(folders)) {
+export function setUpPrograms(build) {
+	for (const [name, wanted] of Object.entries(FOLDERS)) {
 		const folder = join(build, name);
 		if (isThere(folder, wanted.programs)) continue;
 		if (ask("apt-get", "--version") === undefined) {
@@ -151,8 +129,4 @@ export function setUpNtfy(build) {
 	}
 }
 
-if (import.meta.main) {
-	const name = process.argv[2];
-	const folders = name in ON_DEMAND ? { [name]: ON_DEMAND[name] } : FOLDERS;
-	setUpPrograms(fileURLToPath(new URL("../../../build", import.meta.url)), folders);
-}
+if (import.meta.main) setUpPrograms(fileURLToPath(new URL("../../../build", import.meta.url)));

@@ -6,7 +6,7 @@
 import type { Socket } from "node:net";
 
 const KIB = 1024;
-/** With what Node.js needs anyway, and with garbage, the process stays below 300 MB (`npm run check -- gateway-flood`). */
+/** With what Node.js needs anyway, and with garbage, the process stays below 300 MB. */
 const BYTES_MAX = 116 * KIB * KIB;
 const SHORT_BYTES = BYTES_MAX / 2;
 const SHARE_BYTES = KIB * KIB;

@@ -3,7 +3,7 @@ import { availableParallelism } from "node:os";
 import { type Command, InvalidArgumentError } from "commander";
 import { npmCommand } from "../../../host/terminal/npm-command.ts";
 import { integer } from "../../../host/terminal/parse.ts";
-import { commandOptions, NO_FAULT } from "../../../sim/options/command.ts";
+import { NO_FAULT } from "../../../sim/options/command.ts";
 import { FAULTS, type FaultName, isFaultName, SPECIAL_FAULTS } from "../../../sim/options/names.ts";
 import type { Overrides } from "../../../sim/options/options.ts";
 import { PALETTE, parseStrike, type Strike } from "../../../sim/options/palette.ts";
@@ -12,11 +12,6 @@ const SEED_MAX = 0xffffffff;
 const SEEDS = 1000;
 /** Enough for events that happen once in a thousand runs. */
 const COVERAGE_SEEDS = 5000;
-/** What `--evidence` and `--resume` check before they write a line. */
-const EVIDENCE_SEEDS = 5000;
-const EVIDENCE_FILE = "build/evidence/seeds.jsonl";
-/** With `--engines` a seed gives another run, so it counts apart. */
-const ENGINES_EVIDENCE_FILE = "build/evidence/engines.jsonl";
 
 /** The options as typed, with the ones that `parse` works out. */
 export interface Request extends Readonly<Values> {
@@ -25,7 +20,6 @@ export interface Request extends Readonly<Values> {
 	readonly to: number;
 	readonly isOneSeed: boolean;
 	readonly overrides: Overrides;
-	readonly evidenceFile: string;
 }
 
 interface Values {
@@ -53,13 +47,6 @@ interface Values {
 	open: boolean;
 	shrink: boolean;
 	coverage: boolean;
-	evidence: boolean;
-	resume?: number;
-	since?: string;
-	evidenceTable: boolean;
-	evidenceFile?: string;
-	chunk: number;
-	dirty: boolean;
 }
 
 function fault(text: string, before: FaultName[] = []): FaultName[] {
@@ -126,17 +113,7 @@ function program(): Command {
 			"time limit for each seed; a seed that takes longer has failed",
 			integer(1, 86_400),
 			60,
-		)
-		.option("--evidence", "append the results to the evidence, one line for each chunk", false)
-		.option("--resume <to>", "run the seeds from 1 to this one that have no evidence yet", integer(1, SEED_MAX))
-		.option("--since <commit>", "with --resume: evidence of this commit and of later ones counts too")
-		.option("--evidence-table", "print the totals of the evidence", false)
-		.option(
-			"--evidence-file <file>",
-			`file with the evidence (default: ${EVIDENCE_FILE}, with --engines ${ENGINES_EVIDENCE_FILE})`,
-		)
-		.option("--chunk <seeds>", "number of seeds for each line of evidence", integer(1, 1_000_000), EVIDENCE_SEEDS)
-		.option("--dirty", "allow evidence although core/ or sim/ differ from the commit; the line records that", false);
+		);
 }
 
 /** @param argv as in `process.argv`; a mistake in it ends the process with 2 */
@@ -156,20 +133,7 @@ export function parse(argv: readonly string[]): Request {
 	const first = seed ?? from;
 	const last = seed ?? to ?? from + (seeds ?? (values.coverage ? COVERAGE_SEEDS : SEEDS)) - 1;
 	if (last < first || last > SEED_MAX) wrong(`there are no seeds from ${first} to ${last}`);
-	const overrides = overridesOf(values);
-	const { engines, ...others } = overrides;
-	if ((values.evidence || values.resume !== undefined) && (isOneSeed || commandOptions(others) !== ""))
-		wrong("evidence needs a range of seeds without any option that changes a run, except --engines");
-	if (values.resume !== undefined && (seeds ?? values.from ?? to) !== undefined)
-		wrong("--resume chooses the seeds itself");
-	return {
-		...values,
-		from: first,
-		to: last,
-		isOneSeed,
-		overrides,
-		evidenceFile: values.evidenceFile ?? (engines ? ENGINES_EVIDENCE_FILE : EVIDENCE_FILE),
-	};
+	return { ...values, from: first, to: last, isOneSeed, overrides: overridesOf(values) };
 }
 
 function overridesOf(values: Values): Overrides {

@@ -4,9 +4,8 @@ import { commandOf } from "../../../sim/options/command.ts";
 import type { Bundle } from "./bundle.ts";
 import { parse, type Request } from "./command-line.ts";
 import { coverage } from "./coverage.ts";
-import { appendEvidence, missing, readEvidence, readVersion, relevant, sumEvidence } from "./evidence.ts";
 import { Pool } from "./pool.ts";
-import { count, hexOf, Progress, printFailure, printProperties, printTotals, sumLines } from "./print.ts";
+import { count, hexOf, Progress, printFailure, printProperties, printTotals } from "./print.ts";
 import { SEEDS_TRIED, shrink } from "./shrink.ts";
 import { type Outcome, type Sweep, sweep } from "./sweep.ts";
 
@@ -17,7 +16,6 @@ import { type Outcome, type Sweep, sweep } from "./sweep.ts";
  */
 export async function main(argv: readonly string[], bundled: () => Promise<Bundle>): Promise<number> {
 	const request = parse(argv);
-	if (request.evidenceTable) return printEvidence(request.evidenceFile);
 	if (request.open) {
 		const { openSeed } = await import("../../../host/page/server/open.ts");
 		await openSeed(request.from, request.overrides);
@@ -31,7 +29,6 @@ export async function main(argv: readonly string[], bundled: () => Promise<Bundl
 		print: console.log,
 	});
 	try {
-		if (request.evidence || request.resume !== undefined) return await gather(request, pool, bundle);
 		return await look(request, pool, bundle);
 	} finally {
 		pool.stop();
@@ -106,52 +103,4 @@ async function smaller(request: Request, pool: Pool, bundle: Bundle, { failures 
 	);
 	const command = commandOf(found.seed, found.overrides);
 	console.log(json ? JSON.stringify({ smallest: command }) : `smallest: ${command}`);
-}
-
-/** Runs ranges of seeds, and appends a line of evidence after each range. */
-async function gather(request: Request, pool: Pool, bundle: Bundle): Promise<number> {
-	const { chunk, dirty, evidenceFile, from, overrides, resume, since = null, to } = request;
-	const version = readVersion();
-	if (version.isDirty && !dirty) {
-		console.error("core/ or sim/ differ from the commit: commit first, or use --dirty, which the line will record");
-		return 2;
-	}
-	const done = resume === undefined ? [] : relevant(readEvidence(evidenceFile), version, since);
-	const ranges = resume === undefined ? missing(from, to, [], chunk) : missing(1, resume, done, chunk);
-	const all = ranges.reduce((sum, range) => sum + range.to - range.from + 1, 0);
-	const progress = new Progress(all);
-	let seeds = 0;
-	let failed = done.reduce((sum, line) => sum + line.failures.length, 0);
-	if (failed > 0) console.log(`${count(failed)} seeds failed before, see ${evidenceFile}`);
-	for (const range of ranges) {
-		const outcome = await sweep(pool, {
-			...range,
-			overrides,
-			keepGoing: true,
-			marks: bundle.marks.length,
-			onProgress: (some, failures) => progress.tell(seeds + some, failed + failures),
-			onFailure: progress.tellFailure,
-		});
-		appendEvidence(evidenceFile, range.from, range.to, version, outcome);
-		seeds += range.to - range.from + 1;
-		failed += outcome.failures.length;
-		const verdict = outcome.failures.length === 0 ? "clean" : `${outcome.failures.length} failed`;
-		console.log(`seeds ${range.from} to ${range.to}: ${verdict}, trace hash ${hexOf(outcome.totals.traceHash())}`);
-		printProperties(outcome.failures, overrides);
-	}
-	progress.end(seeds);
-	if (ranges.length === 0) console.log("nothing is missing");
-	return failed === 0 ? 0 : 1;
-}
-
-function printEvidence(path: string): number {
-	for (const { commit, dirty, failures, faults, sources, sums } of sumEvidence(readEvidence(path))) {
-		console.log(`commit ${commit.slice(0, 12)}${dirty ? " with changes" : ""} (core and sim: ${sources})`);
-		for (const line of sumLines(sums)) console.log(`  ${line}`);
-		const counts = Object.entries(faults).map(([name, times]) => `${name} ${count(times)}`);
-		console.log(`  faults: ${counts.join(", ")}`);
-		console.log(`  ${failures.length === 0 ? "no failure" : `${count(failures.length)} seeds failed:`}`);
-		for (const { property, seed } of failures) console.log(`    seed ${seed}: ${property}`);
-	}
-	return 0;
 }

@@ -56,7 +56,7 @@ export class Progress {
 }
 
 /** @returns the totals of the runs, as lines */
-export function sumLines(sums: Sums): string[] {
+function sumLines(sums: Sums): string[] {
 	return [
 		`${count(sums.seeds)} runs of ${(sums.simulatedMs / 3_600_000).toFixed(1)} simulated hours: ${count(sums.events)} events, ${count(sums.messages)} messages`,
 		`${count(sums.terms)} terms with a leader, ${count(sums.committed)} entries committed, ${count(sums.crashes)} crashes, ${count(sums.snapshotsTaken)} snapshots taken and ${count(sums.snapshotsInstalled)} installed`,

@@ -30,13 +30,10 @@ const ZEROS = {
 
 export type Sums = { -readonly [Name in keyof typeof ZEROS]: number };
 
-export const NO_SUMS: Sums = Object.freeze(ZEROS);
+const NAMES = Object.keys(ZEROS) as (keyof Sums)[];
 
-const NAMES = Object.keys(NO_SUMS) as (keyof Sums)[];
-
-/** @param other totals of a run, or of evidence from before something was counted */
-export function addSums(sums: Sums, other: Partial<Sums>): void {
-	for (const name of NAMES) sums[name] += other[name] ?? 0;
+function addSums(sums: Sums, other: Sums): void {
+	for (const name of NAMES) sums[name] += other[name];
 }
 
 /** The form in which totals pass between processes. */
@@ -51,7 +48,7 @@ export interface TotalsData {
 }
 
 export class Totals {
-	readonly sums: Sums = { ...NO_SUMS };
+	readonly sums: Sums = { ...ZEROS };
 	readonly matrix = new Matrix();
 	readonly marks: number[] = [];
 	readonly hashes: number[] = [];

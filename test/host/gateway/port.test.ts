@@ -10,7 +10,7 @@ import { describedIn } from "../../../host/gateway/interface.ts";
 import { Listener } from "../../../host/gateway/port/listener.ts";
 import { Router } from "../../../host/gateway/port/router.ts";
 import { ROOT } from "../../../host/paths.ts";
-import { call, frameOf, streamOf } from "../../../scripts/measure/gateway/caller.ts";
+import { call, frameOf, streamOf } from "./bare-calls.ts";
 import { ask } from "./http.ts";
 
 /** The handlers stand in for a cluster that answers only when the test wants it. */

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { applyEdits } from "../../../../scripts/verify/mutants/edit.ts";
@@ -140,29 +140,12 @@ describe("npm run sim", () => {
 		assert.match(output, /never walked: .* \(core\//);
 	});
 
-	it("appends evidence, one line for each chunk, and continues with the missing seeds", async () => {
-		const path = join(folder, "seeds.jsonl");
-		const common = ["--evidence-file", path, "--chunk", "4", "--dirty"];
-		assert.equal((await sim(["--from", "1", "--to", "10", "--evidence", ...common])).code, 0);
-		assert.equal(readFileSync(path, "utf8").trim().split("\n").length, 3);
-		const table = await sim(["--evidence-table", "--evidence-file", path]);
-		assert.match(table.output, /10 runs of /);
-		assert.equal(existsSync(path), true);
-	});
-
-	it("keeps the evidence of mixed engines in a file of its own", () => {
-		const request = parse(["node", "sim", "--engines", "--evidence"]);
-		assert.deepEqual([request.evidenceFile, request.overrides], ["build/evidence/engines.jsonl", { engines: true }]);
-		assert.equal(parse(["node", "sim", "--evidence"]).evidenceFile, "build/evidence/seeds.jsonl");
-	});
-
 	it("refuses invalid arguments with exit code 2, and lists the faults", () => {
 		const unknown = usage("--only", "gremlins");
 		assert.equal(unknown.code, 2);
 		assert.match(unknown.said, /one-way isolation/);
 		assert.equal(usage("--seed", "1", "--to", "4").code, 2);
 		assert.equal(usage("--verbose").code, 2);
-		assert.equal(usage("--evidence", "--nodes", "3").code, 2);
 		assert.equal(usage("--help").code, 0);
 	});
 
