@@ -35,7 +35,11 @@ const GROUPS = {
 			afterSetup("--riscv", node("scripts/measure/hot-functions.ts")),
 			"where a board spends its instructions",
 		],
-		["soak", onBoards("scripts/verify/soak.ts"), "boards under load lose nothing in power cuts, floods, updates and changes of members"],
+		[
+			"soak",
+			onBoards("scripts/verify/soak.ts"),
+			"boards under load lose nothing in power cuts, floods, updates and changes of members",
+		],
 	],
 	"On real boards": [
 		[

@@ -25,7 +25,7 @@ const RECORDS_MIN = 4;
 const WORK_FENCE = WORK_BLOCK + WORK_RECORD;
 
 /** @returns the number of tables at which level 1 or 2 is full, in a tree with `sectors` sectors */
-export function levelTables(level: number, sectors: number): number {
+function levelTables(level: number, sectors: number): number {
 	return Math.max(2 * level, Math.round(sectors / (level === 1 ? 36 : 8)));
 }
 

@@ -1,4 +1,4 @@
-/** `npm run site`: builds the page, and on request shows it, measures it, or takes its picture. */
+/** `npm run site`: builds the page, and on request shows it, or takes its picture. */
 import { join, relative } from "node:path";
 import { SITE_FOLDER } from "../../host/build/site-files.ts";
 import { compressedBytes, pageFiles } from "../../host/page/server/files.ts";
@@ -9,7 +9,6 @@ import { npmCommand } from "../../host/terminal/npm-command.ts";
 import { integer } from "../../host/terminal/parse.ts";
 import { buildFlashPage } from "../build/flash-page.ts";
 import { launch, newPage, visit } from "../harness/browser.ts";
-import { measurePage } from "../measure/page.ts";
 import { sameTrace } from "./same-trace.ts";
 
 const PICTURE = "docs/view.png";
@@ -17,25 +16,22 @@ const PICTURE = "docs/view.png";
 const PICTURE_LINK = "#story=partition&at=6055";
 
 const {
-	measure,
 	open,
 	picture,
 	seeds = 0,
 } = npmCommand("site", "Builds the page into build/site, for any web server; see docs/page.md.")
 	.option("--open", "show it in a browser, until Ctrl-C")
-	.option("--measure", "print its frame times and memory with a run of more than 100,000 events (needs Chromium)")
 	.option("--picture", `write ${PICTURE} (needs Chromium)`)
 	.option("--seeds <count>", "compare the trace hashes of so many seeds in Chromium and Node.js", integer(1, 10_000))
 	.parse()
-	.opts<{ measure?: boolean; open?: boolean; picture?: boolean; seeds?: number }>();
+	.opts<{ open?: boolean; picture?: boolean; seeds?: number }>();
 
 console.log(
 	`${relative(".", SITE_FOLDER)}: the page has ${Math.round(compressedBytes(pageFiles()) / 1000)} KB with gzip`,
 );
 console.log(`${relative(".", await buildFlashPage())}: flashes an ESP32`);
-if (measure || picture || seeds > 0) {
+if (picture || seeds > 0) {
 	const [browser, server] = [await launch(), await ViewServer.open()];
-	if (measure) await measurePage(browser, server.url);
 	for (let seed = 1; seed <= seeds; seed++) {
 		const page = await newPage(browser);
 		console.log(`seed ${seed}: trace hash ${await sameTrace(page, server.url, seed)} in Chromium and Node.js`);

@@ -6,44 +6,26 @@ import { copy } from "../../core/bytes.ts";
 import { Call } from "../../core/client/call.ts";
 import { Datagrams } from "../../core/client/datagrams.ts";
 import { Session } from "../../core/client/session.ts";
-import { TransactionBuilder } from "../../core/client/transaction-builder.ts";
-import { GRANT, PUT, REGISTER, TRANSACTION } from "../../core/command.ts";
+import { PUT, REGISTER } from "../../core/command.ts";
 import { SECRET_BYTES } from "../../core/journal/secret.ts";
 import { DATAGRAM_BYTES, PROFILE_M } from "../../core/limits.ts";
 import type { Cipher, Network } from "../../core/ports.ts";
-import { GREATER, TARGET_VERSION } from "../../core/program.ts";
 import { DONE } from "../../core/reasons.ts";
 import { ClientNetwork } from "../../core/secure/client-network.ts";
 import { ClientSeal } from "../../core/secure/client-seal.ts";
 import { clientKey } from "../../core/secure/keys.ts";
 import {
 	OPERATION_GET,
-	OPERATION_KEEP_ALIVE,
-	OPERATION_RANGE,
 	OPERATION_REGISTER,
 	OPERATION_WATCH,
 	OPERATION_WRITE,
 	READ_RESPONSE_COUNT,
-	RESPONSE_CREATE_REVISION,
 	RESPONSE_REASON,
 	RESPONSE_REVISION,
 	RESPONSE_SESSION,
 } from "../../core/wire/client-messages.ts";
 import { BenchCluster, type Sealing } from "./cluster.ts";
 import type { Meter } from "./run.ts";
-
-/**
- * The measured requests. A watch comes after the puts, because it gets the last one as its event. Leases come last,
- * because a node with leases does more in each turn.
- */
-export const REQUESTS: readonly string[] = Object.freeze([
-	"put",
-	"watch event",
-	"get",
-	"range of 10",
-	"transaction",
-	"keep-alive",
-]);
 
 const FLASH_BYTES = 192 * 1024;
 const PAYLOAD_BYTES = 16;
@@ -60,6 +42,9 @@ function sealOf(cipher: Cipher): ClientSeal {
 	return new ClientSeal(cipher, { random32: () => 1 }, { id: 1, user: 0, bytes });
 }
 
+/** A watch must come after a put, which is its event. */
+type Request = "put" | "get" | "watch event";
+
 export class BenchClient {
 	private readonly cluster: BenchCluster;
 	private readonly network: Network;
@@ -69,11 +54,9 @@ export class BenchClient {
 	private readonly datagrams = new Datagrams(1, 2, 3, 4, REQUEST_BYTES);
 	private readonly session = new Session(4);
 	private readonly call = new Call(REQUEST_BYTES);
-	private readonly builder = new TransactionBuilder(REQUEST_BYTES);
 	private readonly batch = new Uint8Array(BATCH * DATAGRAM_BYTES);
 	private readonly lengths = new Uint16Array(BATCH);
 	private readonly datagram = new Uint8Array(DATAGRAM_BYTES);
-	private lease = 0;
 	private revision = 0;
 
 	constructor(sealing?: Sealing) {
@@ -87,8 +70,6 @@ export class BenchClient {
 		call.operation = OPERATION_REGISTER;
 		call.command = REGISTER;
 		call.session = this.ask(RESPONSE_SESSION);
-		call.operation = OPERATION_WRITE;
-		call.command = GRANT;
 	}
 
 	/** Makes one request. @returns a column of its answer */
@@ -137,67 +118,33 @@ export class BenchClient {
 	}
 
 	/** Describes a request in `call`. @returns the number of pairs or events in its answer, 0 for any */
-	private describe(request: string): number {
+	private describe(request: Request): number {
 		const { call } = this;
 		call.bytes[0] = 107;
 		call.bytes[1] = 0;
 		call.bytes[2] = 0;
 		call.firstLength = 2;
 		call.secondLength = 0;
-		call.limit = 0;
 		call.atRevision = 0;
 		call.operation = OPERATION_WRITE;
 		call.command = 0;
 		if (request === "put") {
 			call.command = PUT;
 			call.secondLength = 4;
-		} else if (request === "transaction") this.describeTransaction();
-		else if (request === "get") call.operation = OPERATION_GET;
-		else if (request === "range of 10") {
-			call.operation = OPERATION_RANGE;
-			call.limit = 10;
-			return 10;
-		} else if (request === "watch event") {
+		} else if (request === "get") call.operation = OPERATION_GET;
+		else {
 			call.operation = OPERATION_WATCH;
 			call.secondLength = NO_END;
 			call.atRevision = this.revision;
 			return 1;
-		} else this.describeKeepAlive();
+		}
 		return 0;
-	}
-
-	/** If a key exists, two others are put. */
-	private describeTransaction(): void {
-		const { builder, call } = this;
-		call.command = TRANSACTION;
-		builder.begin();
-		builder.compare(TARGET_VERSION, GREATER, 0, call.bytes, 0, 2);
-		for (let key = 1; key <= 2; key++) {
-			call.bytes[1] = key;
-			builder.put(0, call.bytes, 0, 2, call.bytes, 0, 4);
-		}
-		builder.finish();
-		copy(call.bytes, 0, builder.bytes, builder.offset, builder.length);
-		call.firstLength = builder.length;
-	}
-
-	private describeKeepAlive(): void {
-		const { call } = this;
-		call.firstLength = 0;
-		if (this.lease === 0) {
-			call.command = GRANT;
-			call.expected = 60;
-			this.lease = this.ask(RESPONSE_CREATE_REVISION);
-			call.command = 0;
-		}
-		call.operation = OPERATION_KEEP_ALIVE;
-		call.atRevision = this.lease;
 	}
 
 	/** @returns a line of JSON about one kind of request; the parameters are as for `measure` of run.ts */
 	measure(
 		meter: Meter,
-		request: string,
+		request: Request,
 		batches: number,
 		unit: (ticks: number, requests: number) => { readonly [name: string]: number },
 	): string {
@@ -230,15 +177,4 @@ export class BenchClient {
 			...unit(ticks, requests),
 		});
 	}
-}
-
-/** Measures all kinds of requests, and gives each line to `print`. The other parameters are as for `measure` of run.ts. */
-export function measureRequests(
-	meter: Meter,
-	batches: number,
-	unit: (ticks: number, requests: number) => { readonly [name: string]: number },
-	print: (line: string) => void,
-): void {
-	const client = new BenchClient();
-	for (const request of REQUESTS) print(client.measure(meter, request, batches, unit));
 }

@@ -1,8 +1,8 @@
 /**
- * The longest turns of profile F, and whether a member catches up while clients write. The cluster has voters, which are
- * a majority alone, and a late member. Each node has its own time, which its processor and a chip's flash move on.
+ * A cluster for tests of the turns of profile F, and of whether a member catches up while clients write. The cluster has voters, which are
+ * a majority alone, and a late member. Each node has its own time, which a chip's flash moves on.
  */
-import { DELETE_RANGE, GRANT, PUT, PUT_LEASED, REGISTER, REVOKE } from "../../core/command.ts";
+import { GRANT, PUT, PUT_LEASED, REGISTER, REVOKE } from "../../core/command.ts";
 import { Configuration, ROLE_LEARNER, ROLE_VOTER } from "../../core/configuration.ts";
 import { HIGHEST_LEVEL } from "../../core/level.ts";
 import { type Limits, PROFILE_F } from "../../core/limits.ts";
@@ -13,8 +13,6 @@ import { BenchNetwork } from "./cluster.ts";
 import { BenchNode, formatted } from "./node.ts";
 import { KEY_BYTES, keyOf, STRIDE } from "./rig.ts";
 
-/** Lines that `measureTurns` prints. */
-export const TURN_LINES = 6;
 /** Writes that are under way at most. */
 const WRITERS = 16;
 /** With it, as many keys as the profile allows have 381 KiB. */
@@ -38,20 +36,10 @@ export interface Shape {
 	readonly level?: number;
 }
 
-/** What one turn has done. Times are in microseconds. */
-class Turn {
-	time = 0;
-	processor = 0;
-	erases = 0;
-	pages = 0;
-	readBytes = 0;
-}
-
 class TimedNode extends BenchNode<ChipFlash> {
 	/** Microseconds at which its last turn has ended, and at which it wants the next. */
 	now = 0;
 	due = 0;
-	longest = new Turn();
 	/** Its turns take so many times as long as those of a usual board. */
 	slowness = 1;
 	readonly network: BenchNetwork;
@@ -62,25 +50,13 @@ class TimedNode extends BenchNode<ChipFlash> {
 		this.start(LsmReplica);
 	}
 
-	turn(now: number, processor: () => number): void {
-		const { flash } = this;
-		const { erases, microseconds, pages, readBytes } = flash;
+	turn(now: number): void {
+		const { microseconds } = this.flash;
 		this.nowMs = Math.floor(now / 1000);
-		const start = processor();
 		const idleMs = this.replica.turn();
-		const worked = processor() - start;
-		const time = worked + flash.microseconds - microseconds;
-		this.now = now + Math.max(time, TURN_MIN) * this.slowness;
+		this.now = now + Math.max(this.flash.microseconds - microseconds, TURN_MIN) * this.slowness;
 		this.nowMs = Math.floor(this.now / 1000);
 		this.due = this.now + idleMs * 1000;
-		if (time <= this.longest.time) return;
-		this.longest = {
-			time,
-			processor: worked,
-			erases: flash.erases - erases,
-			pages: flash.pages - pages,
-			readBytes: flash.readBytes - readBytes,
-		};
 	}
 }
 
@@ -102,11 +78,9 @@ export class TimedCluster {
 	proposed = 0;
 	private answeredAt = 0;
 	private readonly keys: number;
-	private readonly processor: () => number;
 	private readonly value: Uint8Array;
 
-	/** @param processor the time that the processor has worked, in microseconds */
-	constructor(flashBytes: number, processor: () => number, shape: Shape = {}) {
+	constructor(flashBytes: number, shape: Shape = {}) {
 		const {
 			level = HIGHEST_LEVEL,
 			limits = PROFILE_F,
@@ -116,7 +90,6 @@ export class TimedCluster {
 		} = shape;
 		const networks: BenchNetwork[] = [];
 		const { nodes } = this;
-		this.processor = processor;
 		this.value = new Uint8Array(valueBytes);
 		this.keys = Math.min(limits.keys, Math.floor((limits.liveBytes * 0.9) / (KEY_BYTES + valueBytes)));
 		const roles = [...new Array(voters).fill(ROLE_VOTER), role];
@@ -148,7 +121,7 @@ export class TimedCluster {
 		for (const other of nodes) if (dueOf(other) < dueOf(node) && !(other === learner && this.isCut)) node = other;
 		const due = dueOf(node);
 		this.now = Math.min(due, until);
-		if (due <= until) node.turn(due, this.processor);
+		if (due <= until) node.turn(due);
 	}
 
 	/** @returns false if the leader has no room for the command now */
@@ -236,11 +209,6 @@ export class TimedCluster {
 		this.run(GRANT);
 	}
 
-	/** Deletes as many keys as one command may. */
-	deleteRange(): void {
-		this.run(DELETE_RANGE, keyOf(1000), keyOf(1000 + (PROFILE_F.commandKeys ?? 0)));
-	}
-
 	/** Ends so many leases at once. Each has old keys at even distances, from one of the first to one of the last. */
 	revokeWideLeases(leases: number, keys: number): void {
 		const { command } = this.leader;
@@ -261,50 +229,4 @@ export class TimedCluster {
 		}
 		while (this.answered < this.proposed) this.step(Infinity);
 	}
-}
-
-/**
- * @param processor the time that the processor has worked, in microseconds
- * @param print gets a line of JSON with the longest turn of each kind of work
- */
-export function measureTurns(
-	runtime: string,
-	flashBytes: number,
-	processor: () => number,
-	print: (line: string) => void,
-): void {
-	const cluster = new TimedCluster(flashBytes, processor);
-	const report = (work: string, node: TimedNode) => {
-		const { erases, pages, processor, readBytes, time } = node.longest;
-		const times = { milliseconds: Math.round(time / 1000), of_the_processor: Math.round(processor / 1000) };
-		print(JSON.stringify({ bench: "turns", runtime, work, ...times, erases, pages, bytes_read: readBytes }));
-		node.longest = new Turn();
-	};
-	cluster.fill();
-	report("puts, merges and snapshots", cluster.leader);
-	cluster.catchUp(10);
-	report("sending a snapshot", cluster.leader);
-	report("installing it, and the log after it", cluster.learner);
-	cluster.deleteRange();
-	report("deleting 256 keys", cluster.leader);
-	cluster.revokeWideLeases(PROFILE_F.leases, 2);
-	report("ending 16 leases, each with keys at both ends", cluster.leader);
-	cluster.revokeWideLeases(1, PROFILE_F.commandKeys ?? 0);
-	report("ending a lease with 256 keys all over the store", cluster.leader);
-}
-
-/** @returns a line of JSON: how long an empty member needs until it votes, by the writes that clients make in a second */
-export function measureCatchUp(flashBytes: number): string {
-	const seconds: Record<string, number | string> = {};
-	const served: Record<string, number> = {};
-	for (const perSecond of [10, 20, 30, 60, 100, 200]) {
-		const cluster = new TimedCluster(flashBytes, () => 0);
-		cluster.fill();
-		const { now, proposed } = cluster;
-		const taken = cluster.promote(perSecond);
-		served[perSecond] = Math.round(((cluster.proposed - proposed) * SECOND) / (cluster.now - now));
-		seconds[perSecond] = taken === Infinity ? "over 60" : Math.round(taken);
-	}
-	const figures = { seconds_by_writes_a_second: seconds, served_by_writes_a_second: served };
-	return JSON.stringify({ bench: "catch-up", partition_bytes: flashBytes, ...figures });
 }

@@ -35,13 +35,10 @@ class Client {
 
 class Load implements Application {
 	readonly member: Member;
-	/** The longest wait while a snapshot is under way, and at other times, in microseconds. */
+	/** The longest wait while a snapshot is under way, in microseconds. */
 	longest = 0;
-	longestOtherwise = 0;
-	answers = 0;
 	private readonly node: BenchNode;
 	private readonly flash = formatted(new ChipFlash(FLASH_BYTES), PROFILE_M);
-	private readonly processor: () => number;
 	private readonly clients: Client[] = [];
 	private readonly key = new Uint8Array(KEY_BYTES);
 	private readonly value = new Uint8Array(VALUE_BYTES);
@@ -49,17 +46,16 @@ class Load implements Application {
 	/** True if a snapshot was under way at the end of the last turn but one: then it may have delayed a command. */
 	private wasTaking = false;
 
-	constructor(processor: () => number) {
-		this.processor = processor;
+	constructor() {
 		const clock = { milliseconds: () => Math.floor(this.now() / 1000) };
 		this.node = new BenchNode(this.flash, PROFILE_M, { clock }).start();
 		this.member = this.node.member;
 		this.node.replica.application = this;
 	}
 
-	/** @returns microseconds of processor and flash */
+	/** @returns microseconds; only the flash takes time */
 	private now(): number {
-		return this.processor() + this.flash.microseconds;
+		return this.flash.microseconds;
 	}
 
 	/** Fills the node with as many sessions, leases and keys as it holds. */
@@ -105,8 +101,6 @@ class Load implements Application {
 			const now = this.now();
 			const waited = now - client.sentAt;
 			if (snapshots.opening || snapshots.writing || this.wasTaking) this.longest = Math.max(this.longest, waited);
-			else this.longestOtherwise = Math.max(this.longestOtherwise, waited);
-			this.answers++;
 			// From now on the client's next command waits in the network driver.
 			client.sentAt = now;
 			client.call = NO_CALL;
@@ -139,24 +133,12 @@ class Load implements Application {
 	}
 }
 
-/**
- * @param processor the time that the processor has worked, in microseconds
- * @returns the longest waits, as a line of JSON
- */
-export function measureWaits(runtime: string, processor: () => number): string {
-	const load = new Load(processor);
+/** @returns how many snapshots the node has taken, and the longest wait meanwhile, as a multiple of a sector erase */
+export function measureWaits(): { snapshots: number; erases: number } {
+	const load = new Load();
 	load.fill();
+	const { snapshots } = load.member;
+	const before = snapshots.taken;
 	load.write(SNAPSHOTS);
-	const { journal } = load.member;
-	const milliseconds = (microseconds: number) => Math.round(microseconds / 100) / 10;
-	return JSON.stringify({
-		bench: "snapshot",
-		runtime,
-		commands: load.answers,
-		snapshots: SNAPSHOTS,
-		snapshot_bytes: journal.snapshotSize,
-		longest_wait_ms: milliseconds(load.longest),
-		longest_wait_erases: Math.round((load.longest / ERASE_MICROSECONDS) * 100) / 100,
-		otherwise_ms: milliseconds(load.longestOtherwise),
-	});
+	return { snapshots: snapshots.taken - before, erases: Math.round((load.longest / ERASE_MICROSECONDS) * 100) / 100 };
 }

@@ -7,7 +7,7 @@ import { strikeText } from "./palette.ts";
 export const NO_FAULT = "none";
 
 /** @returns the options for these overrides, with a blank before each; "" for none */
-export function commandOptions(overrides: Overrides): string {
+function commandOptions(overrides: Overrides): string {
 	const { aged, clients, durationMs, engines, hints, nodes, only, sealed, wildClocks, without = [] } = overrides;
 	let text = "";
 	if (nodes !== undefined) text += ` --nodes ${nodes}`;

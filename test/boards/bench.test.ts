@@ -3,22 +3,13 @@ import assert from "node:assert/strict";
 import { startBoards, startProcesses } from "../../scripts/measure/cluster/balsa-subjects.ts";
 import { compareClusters } from "../../scripts/measure/cluster/compare.ts";
 import { startEtcd } from "../../scripts/measure/cluster/etcd-subject.ts";
-import { compareWaits } from "../../scripts/measure/cluster/waits.ts";
 
 describe("the benchmark of clusters", () => {
-	it("gets every call done, with and without windows, and after the leader's death", async () => {
+	it("gets every call done, with and without windows", async () => {
 		let text = "";
 		const starts = [startBoards, () => startProcesses(3), () => startEtcd(3)];
 		await compareClusters(starts, { rounds: 1, milliseconds: 50 }, (line) => (text += `${line}\n`));
 		assert.match(text, /^\| 3 of Node\.js \| put \| 64 \| 4 \| \d+ \| \d+\.\d\d \|/m);
 		assert.match(text, /^\| 5 boards \| get under a lease \| 8 \| 1 \| \d+ \|/m);
-		assert.equal(text.match(/from the leader's death/g)?.length, 3);
-	});
-
-	it("times the events of a watch at a follower, and the next write after the leader's death", async () => {
-		let text = "";
-		await compareWaits([() => startProcesses(3), () => startEtcd(3)], 1, (line) => (text += `${line}\n`));
-		assert.equal(text.match(/^\| 3 of .* at a follower \| 5 \| \d+\.\d \|/gm)?.length, 2, text);
-		assert.equal(text.match(/^\| 3 of .* next write \| 1 \| \d+\.\d \|/gm)?.length, 2, text);
 	});
 });

@@ -38,7 +38,7 @@ export default function main(): void {
 	const [client, five] = [new BenchClient(sealing), new BenchCluster(PROFILE_M, FLASH_BYTES, PAYLOAD_BYTES, sealing)];
 	// The watch needs an event.
 	client.measure(boardMeter(), "put", 0, () => ({}));
-	for (const request of ["watch event", "get"])
+	for (const request of ["watch event", "get"] as const)
 		tell(request, JSON.parse(client.measure({ ...boardMeter(), ticks }, request, 1, () => ({}))).requests);
 	const idle = () => {
 		for (let ms = 0; ms < 1000 * IDLE_SECONDS; ms += STEP_MS) five.wait(STEP_MS);

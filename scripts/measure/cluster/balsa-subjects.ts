@@ -3,7 +3,6 @@ import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { buildFirmware, buildProgress } from "../../../host/build/board-firmware.ts";
 import { ROOT } from "../../../host/paths.ts";
 import { must } from "../../../host/system/process.ts";
 import { spawnTied } from "../../../host/system/tied.ts";
@@ -12,7 +11,7 @@ import { type Answer, BalsaClient } from "../../../platform/node/client/client.t
 import { Boards } from "../../harness/boards/boards.ts";
 import { balsa } from "../../harness/boards/command.ts";
 import { freePorts } from "../../harness/ports.ts";
-import type { Caller, Subject, Watched } from "./subject.ts";
+import type { Caller, Subject } from "./subject.ts";
 
 const COMMAND = join(ROOT, "host/cli/balsa.mjs");
 const USE_LEASES = ["member", "set", "--lease", "1000"];
@@ -24,48 +23,27 @@ async function done(call: Promise<Answer>): Promise<void> {
 	check(await call);
 }
 
-/** @param kill ends a member without a warning */
-function clientsOf(
-	connect: () => Promise<BalsaClient>,
-	kill: (id: number) => unknown,
-): Pick<Subject, "open" | "killLeader"> {
-	const open = async (): Promise<Caller & { leader: number }> => {
-		const client = await connect();
-		const answer = await client.register(START_MS);
-		check(answer);
-		return {
-			leader: answer.member,
-			// The client repeats a write by itself, and looks for the next leader.
-			put: (key, value) => done(client.put(key, value)),
-			get: (key) => done(client.get(key)),
-			close: () => done(client.closeSession()).finally(() => client.destroy()),
-		};
+async function open(client: BalsaClient): Promise<Caller> {
+	check(await client.register(START_MS));
+	return {
+		put: (key, value) => done(client.put(key, value)),
+		get: (key) => done(client.get(key)),
+		close: () => done(client.closeSession()).finally(() => client.destroy()),
 	};
-	const killLeader = async () => {
-		const caller = await open();
-		await kill(caller.leader);
-		return caller;
-	};
-	return { open, killLeader };
 }
 
-/** @param isInterpreted the boards have no compact code */
-export async function startBoards(isInterpreted = false): Promise<Subject> {
-	const image = isInterpreted ? await buildFirmware(buildProgress, { isInterpreted, name: "interpreted" }) : undefined;
-	const boards = await Boards.start("bench", false, "M", image);
+export async function startBoards(): Promise<Subject> {
+	const boards = await Boards.start("bench");
 	return {
-		name: isInterpreted ? "5 boards, interpreter" : "5 boards",
-		...clientsOf(
-			() => boards.open(),
-			(id) => boards.cluster.request({ command: "node", action: "kill", id }),
-		),
+		name: "5 boards",
+		open: () => boards.open().then(open),
 		useLeases: async () => void (await balsa(boards, ...USE_LEASES)),
 		stop: () => boards.remove(),
 	};
 }
 
 /** Starts members of profile L. */
-export async function startProcesses(count: number): Promise<Watched> {
+export async function startProcesses(count: number): Promise<Subject> {
 	const folder = mkdtempSync(join(tmpdir(), "balsa-bench-"));
 	const ports = await freePorts(count);
 	const members = ports.map((port, at) => ({ id: at + 1, address: "127.0.0.1", port }));
@@ -79,17 +57,9 @@ export async function startProcesses(count: number): Promise<Watched> {
 		spawnTied(process.execPath, [...serve, ...wordsOf(id)], { stdio: ["ignore", "ignore", "inherit"] }),
 	);
 	const ended = Promise.all(children.map((child) => once(child, "exit")));
-	const connect = () => BalsaClient.open({ ...CLUSTER, members });
 	return {
 		name: `${count} of Node.js`,
-		...clientsOf(connect, (id) => children[id - 1].kill("SIGKILL")),
-		watchAtFollower: async (key) => {
-			const finder = await connect();
-			const { member, revision } = await finder.get(key).finally(() => finder.destroy());
-			const client = await BalsaClient.open({ ...CLUSTER, members: [members[member % count]] });
-			const events = client.watch(key, undefined, { revision: revision + 1 });
-			return { next: () => events.next(), close: () => client.destroy() };
-		},
+		open: () => BalsaClient.open({ ...CLUSTER, members }).then(open),
 		useLeases: async () =>
 			void (await must(process.execPath, [COMMAND, ...USE_LEASES, "--cluster", peers, ...CLUSTER_ID])),
 		stop: async () => {

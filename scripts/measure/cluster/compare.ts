@@ -1,6 +1,6 @@
 /** `npm run bench -- --cluster`: what a client feels, as a table in Markdown. Clusters that are compared take turns. */
 import { availableParallelism, loadavg } from "node:os";
-import { failOver, type Load, type Result, runLoad } from "./load.ts";
+import { type Load, type Result, runLoad } from "./load.ts";
 import type { Subject } from "./subject.ts";
 
 export interface Plan {
@@ -10,15 +10,7 @@ export interface Plan {
 }
 
 const load = (call: Load["call"], inFlight: number, sessions: number): Load => ({ call, inFlight, sessions });
-const WRITES = [
-	load("put", 1, 1),
-	load("put", 8, 1),
-	load("put", 16, 1),
-	load("put", 16, 16),
-	load("put", 64, 1),
-	load("put", 64, 4),
-	load("put", 64, 16),
-];
+const WRITES = [load("put", 1, 1), load("put", 64, 1), load("put", 64, 4), load("put", 64, 16)];
 const READS = [load("get", 1, 1), load("get", 8, 1)];
 const HEAD = ["cluster", "call", "in flight", "sessions", "a second", "ratio", "median, ms", "90 %", "99 %", "load"];
 
@@ -72,9 +64,6 @@ export async function compareClusters(
 			await subject.useLeases?.();
 			for (const next of READS) print((await measure([subject], next, plan, "get under a lease")).join("\n"));
 		}
-		print("");
-		for (const subject of subjects)
-			print(`${subject.name}: ${Math.round(await failOver(subject))} ms from the leader's death to the next write`);
 	} finally {
 		await Promise.all(subjects.map((subject) => subject.stop()));
 	}

@@ -1,9 +1,8 @@
 /** etcd for the benchmark: processes on loopback with its defaults, so with synchronous writes. Clients ask the leader. */
-import { once } from "node:events";
 import { waitFor } from "../../../host/emulator/expect.ts";
 import { EtcdClient } from "../../harness/etcd-client.ts";
 import { EtcdProgram, findEtcd } from "../../harness/etcd-program.ts";
-import type { Caller, Watched } from "./subject.ts";
+import type { Caller, Subject } from "./subject.ts";
 
 const ELECTION_MS = 30_000;
 
@@ -16,8 +15,7 @@ async function connect({ address }: EtcdProgram): Promise<EtcdClient> {
 async function open(server: EtcdProgram): Promise<Caller> {
 	const client = await connect(server);
 	return {
-		put: (key, value, timeoutMs) =>
-			client.call("KV.Put", { key: Buffer.from(key), value: Buffer.from(value) }, timeoutMs),
+		put: (key, value) => client.call("KV.Put", { key: Buffer.from(key), value: Buffer.from(value) }),
 		get: (key) => client.call("KV.Range", { key: Buffer.from(key) }),
 		close: async () => client.close(),
 	};
@@ -39,30 +37,11 @@ async function leaderOf(servers: readonly EtcdProgram[]): Promise<EtcdProgram> {
 	return (await waitFor("a leader of etcd", ELECTION_MS, ask, (found) => found !== undefined)) as EtcdProgram;
 }
 
-export async function startEtcd(count: number): Promise<Watched> {
+export async function startEtcd(count: number): Promise<Subject> {
 	const servers = await EtcdProgram.startCluster(findEtcd(), count);
 	return {
 		name: `${count} of etcd`,
 		open: async () => open(await leaderOf(servers)),
-		watchAtFollower: async (key) => {
-			const client = await connect(servers[(await leaderOf(servers)) === servers[0] ? 1 : 0]);
-			const stream = client.stream("Watch.Watch");
-			// The stream fails when it is cancelled.
-			stream.on("error", () => {});
-			stream.write({ create_request: { key: Buffer.from(key) } });
-			await once(stream, "data");
-			const close = () => {
-				stream.cancel();
-				client.close();
-			};
-			return { next: () => once(stream, "data"), close };
-		},
-		killLeader: async () => {
-			const leader = await leaderOf(servers);
-			const caller = await open(servers[leader === servers[0] ? 1 : 0]);
-			await leader.end();
-			return caller;
-		},
 		stop: async () => void (await Promise.all(servers.map((server) => server.end()))),
 	};
 }

@@ -14,9 +14,6 @@ export interface Result {
 }
 
 const VALUE = "sixteen bytes ..";
-/** etcd answers nothing to a write that it has passed on to a dead leader, so its client must give up and ask again. */
-const ATTEMPT_MS = 250;
-const FAILOVER_MS_MAX = 30_000;
 
 export async function runLoad(
 	subject: Subject,
@@ -39,23 +36,5 @@ export async function runLoad(
 		return { perSecond, latencies: [0.5, 0.9, 0.99].map((share) => times[Math.floor(share * times.length)]) };
 	} finally {
 		await Promise.all(callers.map((caller) => caller.close()));
-	}
-}
-
-/** @returns milliseconds from the death of the leader to the next acknowledged write */
-export async function failOver(subject: Subject): Promise<number> {
-	const caller = await subject.killLeader();
-	const startMs = performance.now();
-	const isWritten = () =>
-		caller.put("key0", VALUE, ATTEMPT_MS).then(
-			() => true,
-			() => false,
-		);
-	try {
-		while (!(await isWritten()))
-			if (performance.now() - startMs > FAILOVER_MS_MAX) throw new Error(`${subject.name} found no other leader`);
-		return performance.now() - startMs;
-	} finally {
-		await caller.close();
 	}
 }

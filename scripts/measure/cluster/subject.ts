@@ -2,7 +2,7 @@
 
 /** One session or connection. A call that is not done throws. */
 export interface Caller {
-	put(key: string, value: string, timeoutMs?: number): Promise<void>;
+	put(key: string, value: string): Promise<void>;
 	/** A linearizable read. */
 	get(key: string): Promise<void>;
 	close(): Promise<void>;
@@ -13,12 +13,5 @@ export interface Subject {
 	open(): Promise<Caller>;
 	/** Lets the leader serve reads under a lease from now on. etcd has no such reads. */
 	useLeases?(): Promise<void>;
-	/** Kills the leader without a warning. @returns a caller that was opened before, and can reach the next leader */
-	killLeader(): Promise<Caller>;
 	stop(): Promise<void>;
-}
-
-export interface Watched extends Subject {
-	/** Resolves when the watch has begun. Its `next` resolves with the next event. */
-	watchAtFollower(key: string): Promise<{ next(): Promise<unknown>; close(): void }>;
 }

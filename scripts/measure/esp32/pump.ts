@@ -64,17 +64,12 @@ export async function measureProblems(): Promise<Record<string, number>[]> {
 }
 
 /** @returns the instructions of `list` for each key: with values as strings, and as bytes */
-export async function measureList(
-	profile: string,
-	processor: Processor,
-	isInterpreted = false,
-): Promise<{ instructions_per_key: number }[]> {
+export async function measureList(profile: string, processor: Processor): Promise<{ instructions_per_key: number }[]> {
 	const { path } = await buildBoard({
 		entry: join(import.meta.dirname, "list.firmware.ts"),
 		name: `esp32-list-${profile}`,
 		memory: { ...KEYED_MEMORY, ...poolsOf(profile), isLarge: true },
 		processor,
-		isInterpreted,
 		plugins: [standIns(), namesOf(balsaOf(profile), PUMPS[0]), NO_UPDATES],
 	});
 	const output = await runOnBoard(path, imageOf(profile), processor, true);

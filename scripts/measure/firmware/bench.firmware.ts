@@ -1,13 +1,10 @@
-/** The benchmark as a program for XS: on the emulated board, which counts instructions, or on this machine. */
+/** The benchmark as a program for XS on an emulated processor, which counts instructions. */
 import { exit, print, stopWatchdog } from "../../../platform/qemu/board";
-import { measureRequests } from "../../../sim/bench/requests.ts";
 import { measure, SHAPES } from "../../../sim/bench/run.ts";
 import { boardMeter } from "./meter.ts";
 
 const WARM_UP = 256;
 const ENTRIES = 1024;
-/** Batches of requests of each kind. */
-const BATCHES = 8;
 
 export default function main(): void {
 	stopWatchdog();
@@ -21,7 +18,5 @@ export default function main(): void {
 			})),
 		);
 	}
-	// After the others, so that their figures are those of earlier builds.
-	measureRequests(meter, BATCHES, (ticks, count) => ({ instructions_per_request: instructions(ticks, count) }), print);
 	exit(0);
 }

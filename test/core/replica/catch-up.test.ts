@@ -15,7 +15,7 @@ function withOftenSnapshots(limits: Limits): Limits {
 }
 
 function filled(flashBytes: number, shape: Shape, puts?: number): TimedCluster {
-	const cluster = new TimedCluster(flashBytes, () => 0, shape);
+	const cluster = new TimedCluster(flashBytes, shape);
 	cluster.fill(puts);
 	return cluster;
 }
@@ -42,8 +42,8 @@ function failAt(cluster: TimedCluster, offset: number, fail: "refuse" | "stay"):
 function crawl(cluster: TimedCluster): void {
 	const { learner } = cluster;
 	const turn = learner.turn.bind(learner);
-	learner.turn = (now, processor) => {
-		turn(now, processor);
+	learner.turn = (now) => {
+		turn(now);
 		learner.now += SECOND / 5;
 		learner.due = learner.now;
 	};

@@ -9,7 +9,7 @@ import { World } from "../../../sim/world/world.ts";
 const STATE_BYTES = 500_000;
 
 function fullCluster(flashBytes: number): TimedCluster {
-	const cluster = new TimedCluster(flashBytes, () => 0);
+	const cluster = new TimedCluster(flashBytes);
 	cluster.fill();
 	return cluster;
 }

@@ -1,4 +1,4 @@
-/** Boards that are only clients, with their real firmware. `npm run check -- sensors` runs the first test for a whole day. */
+/** Boards that are only clients, with their real firmware. */
 import assert from "node:assert/strict";
 import { LEADER } from "../../../core/raft/data/role.ts";
 import { CONTACTS } from "../../../firmware/application/client/enrolment.ts";
