@@ -28,7 +28,7 @@ function count(folder: string): coverage.CoverageMap | undefined {
 			mocha,
 			"--no-config",
 			"--reporter=list",
-			"--require=./scripts/verify/test/no-timeouts.mjs",
+			"--timeout=600000",
 			"--forbid-pending",
 			`test/${folder}/**/*.test.ts`,
 		],

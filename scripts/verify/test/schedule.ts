@@ -6,20 +6,8 @@ import { rootCertificates } from "node:tls";
 import { stripVTControlCharacters } from "node:util";
 import { BUILD } from "../../../host/paths.ts";
 import { count, failures, passedSoFar, slowest } from "./output.ts";
-import type { Lane, Phase, Step } from "./steps.ts";
+import type { Stage, Step } from "./steps.ts";
 
-/**
- * Runs a program only while no other wants the processor (sched(7)). Linux may first share the processor among sessions,
- * and each emulated board is one. So the program gets a session of its own too, with the least weight. An ordinary
- * user may set such a weight only ten times a second.
- */
-const WHEN_IDLE = [
-	"sh",
-	"-c",
-	'for try in 1 2 3 4 5; do echo 19 2>/dev/null >/proc/self/autogroup && break; sleep 0.2; done; exec chrt --idle 0 "$@"',
-	"sh",
-];
-const GIVING_WAY = process.platform === "linux" ? WHEN_IDLE : ["nice", "-n", "19"];
 const PROGRESS_MS = 15_000;
 
 export interface Totals {
@@ -48,13 +36,11 @@ function environment(): NodeJS.ProcessEnv {
 }
 
 /** @returns the exit code */
-function run(running: Running, env: NodeJS.ProcessEnv, isInBackground: boolean): Promise<number> {
-	const { command } = running.step;
+function run(running: Running, env: NodeJS.ProcessEnv): Promise<number> {
 	return new Promise((resolve, reject) => {
-		const [program, ...words] = isInBackground ? [...GIVING_WAY, ...command] : command;
-		const child = spawn(program, words, { env, stdio: ["ignore", "pipe", "pipe"], detached: isInBackground });
-		// Ctrl-C does not reach another session.
-		const end = () => process.kill((isInBackground ? -1 : 1) * (child.pid as number));
+		const [program, ...words] = running.step.command;
+		const child = spawn(program, words, { env, stdio: ["ignore", "pipe", "pipe"] });
+		const end = () => child.kill();
 		process.on("exit", end);
 		child.on("exit", () => process.off("exit", end));
 		const take = (piece: string) => {
@@ -67,10 +53,6 @@ function run(running: Running, env: NodeJS.ProcessEnv, isInBackground: boolean):
 		child.on("error", reject);
 		child.on("close", (code) => resolve(code ?? 1));
 	});
-}
-
-export function stepsOf(phases: readonly Phase[]): Step[] {
-	return phases.flatMap(({ background = [], lanes, last = [] }) => [...lanes, last, ...background].flat());
 }
 
 const logOf = ({ name }: Step): string => join(BUILD, "steps", `${name}.log`);
@@ -96,48 +78,30 @@ function conclude(running: Running, code: number, totals: Totals): string[] {
 }
 
 /**
- * Prints a line for each step that ends, with its slowest tests. After a failure, no further step begins, and the failed
+ * Prints a line for each step that ends, with its slowest tests. After a failure, no further stage begins, and the failed
  * tests are printed last.
- * @param names of the steps to run
  * @param progressMs after so long without a line, one names the steps that run
  */
-export async function runSteps(
-	phases: readonly Phase[],
-	names: readonly string[],
+export async function runStages(
+	stages: readonly Stage[],
 	say: (line: string) => void,
 	progressMs = PROGRESS_MS,
 ): Promise<Totals> {
-	const totals: Totals = { passed: 0, failed: 0, left: new Set(names) };
+	const totals: Totals = { passed: 0, failed: 0, left: new Set(stages.flat().map(({ name }) => name)) };
 	const env = environment();
 	const reports: string[] = [];
 	const active = new Set<Running>();
-	const progress = setInterval(() => say(`  running: ${[...active].map(progressOf).join(", ")}`), progressMs).unref();
-	/** @param foreground returns the steps to which this lane gives way, as long as they run */
-	const runEach = async (steps: Lane, foreground = (): Promise<unknown> | null => null) => {
-		for (const step of steps.filter(({ name }) => names.includes(name))) {
-			if (!step.isUntimed) await foreground();
-			if (totals.failed > 0) return;
-			const running = { step, startMs: performance.now(), output: "" };
-			active.add(running);
-			const code = await run(running, env, foreground() !== null);
-			active.delete(running);
-			for (const line of conclude(running, code, totals)) say(line);
-			if (code !== 0) reports.push(`${failures(running.output)}\nThe step ${step.name} ended with ${code}`);
-			progress.refresh();
-		}
+	using progress = setInterval(() => say(`  running: ${[...active].map(progressOf).join(", ")}`), progressMs);
+	const runStep = async (step: Step) => {
+		const running = { step, startMs: performance.now(), output: "" };
+		active.add(running);
+		const code = await run(running, env);
+		active.delete(running);
+		for (const line of conclude(running, code, totals)) say(line);
+		if (code !== 0) reports.push(`${failures(running.output)}\nThe step ${step.name} ended with ${code}`);
+		progress.refresh();
 	};
-	for (const { background = [], lanes, last = [] } of phases) {
-		// Once there is nothing to disturb, a step need not give way to other programs of the machine.
-		let hasForeground = [...lanes, last].flat().some(({ name }) => totals.left.has(name));
-		const foreground = Promise.all(lanes.map((lane) => runEach(lane)))
-			.then(() => runEach(last))
-			.then(() => (hasForeground = false));
-		await Promise.all([
-			foreground,
-			...background.map((lane) => runEach(lane, () => (hasForeground ? foreground : null))),
-		]);
-	}
-	clearInterval(progress);
+	for (const stage of stages) if (totals.failed === 0) await Promise.all(stage.map(runStep));
 	for (const report of reports) say(report);
 	return totals;
 }

@@ -24,8 +24,7 @@ describe("the façade of consensus", () => {
 	let inProduct: string[];
 	let inExamples: string[];
 
-	before(function () {
-		this.timeout(120_000);
+	before(() => {
 		const files = product.filter((path) => /\braft\b/.test(readFileSync(path, "utf8")));
 		withProject([...files, EXAMPLES], (project) => {
 			const trespasses = new Trespasses(project);
