@@ -7,7 +7,7 @@ import { must } from "../../system/process.ts";
 import { CORTEX_M } from "../toolchain/processors.ts";
 
 /** The sources, and the programs that build them. An installed package has those in a bundle. */
-const INPUTS = [
+export const INPUTS = [
 	...["core", "application", "firmware", "platform", "host/build"].map((path) => join(ROOT, path)),
 	join(ROOT, IS_INSTALLED ? "build/balsa/launcher.cjs" : "package-lock.json"),
 	join(BUILD, "vendor"),

@@ -1,10 +1,12 @@
 /** An emulated board runs the firmware of a chip. Only the natives differ. */
 import assert from "node:assert/strict";
+import { existsSync } from "node:fs";
 import { join, relative } from "node:path";
 import type { Plugin } from "esbuild";
 import { applicationSources } from "../../../../host/build/application-firmware.ts";
 import { STORE_FIRMWARE } from "../../../../host/build/board-firmware.ts";
 import { onDevice } from "../../../../host/build/emulated/device.ts";
+import { INPUTS } from "../../../../host/build/emulated/kept-image.ts";
 import { readManifest } from "../../../../host/build/moddable/manifest.ts";
 import { bundle, NATIVE_MODULES } from "../../../../host/build/toolchain/bundle.ts";
 import { QEMU, ROOT } from "../../../../host/paths.ts";
@@ -49,12 +51,17 @@ async function filesOfEmulated(sources: (typeof EMULATED)[string]): Promise<stri
 
 describe("an emulated board", () => {
 	for (const [manifest, sources] of Object.entries(EMULATED))
-		it(`has every file of firmware/ that a chip with ${manifest} runs`, async () => {
+		it(`has every file of firmware/ that a chip with ${manifest} runs, and is built again after any edit`, async () => {
 			const emulated = await filesOfEmulated(sources);
 			const ofChip = filesOfChip(manifest);
 			assert.ok(ofChip.length > 15, `${ofChip.length} files`);
 			assert.deepEqual(
 				ofChip.filter((path) => !emulated.includes(path)),
+				[],
+			);
+			const isWatched = (path: string) => INPUTS.some((input) => join(ROOT, path).startsWith(`${input}/`));
+			assert.deepEqual(
+				emulated.filter((path) => existsSync(join(ROOT, path)) && !isWatched(path)),
 				[],
 			);
 		});

@@ -72,6 +72,12 @@ describe("the modules of an image", () => {
 		assert.deepEqual(await standInsOf(files), ["core/entry", "core/reasons", "core/reply"]);
 	});
 
+	it("follow a program's own TypeScript, with and without the suffix", () => {
+		const files = { "main.ts": 'import "./one.ts"; import "./two";', "one.ts": "", "two.ts": "" };
+		const loaded = loadedBy({ ...readManifest(project(files)), preload: [] });
+		assert.deepEqual([...loaded.keys()], ["main", "one", "two"]);
+	});
+
 	it("include each one that a computed import may name", async () => {
 		for (const call of ["import", "Modules.importNow"]) {
 			const files = { "main.js": `import name from "name"; ${call}(name);`, "name.js": 'export default "core/reply";' };
