@@ -41,11 +41,7 @@ describe("the steps of npm test", () => {
 	it("show their progress while they run", async () => {
 		const waits = `for i in $(seq 600); do test -e ${scratch.path("seen")} && exit; sleep 0.05; done; exit 1`;
 		const look = (line: string) => /running: slow \(\d+ s, 1 passed\)/.test(line) && scratch.write("seen", "");
-		const { failed } = await runStages(
-			[[step("slow", `echo '\x1b[32m✔\x1b[39m a: 1ms'; ${waits}`)]],
-			look,
-			10,
-		);
+		const { failed } = await runStages([[step("slow", `echo '\x1b[32m✔\x1b[39m a: 1ms'; ${waits}`)]], look, 10);
 		assert.equal(failed, 0);
 	});
 
