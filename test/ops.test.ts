@@ -18,6 +18,7 @@ import { program } from "../host/cli/main.ts";
 import { PROCESS_INPUT } from "../host/terminal/input.ts";
 import { ROOT } from "./docs/references.ts";
 import { ServedCluster } from "./host/gateway/served-cluster.ts";
+import { useQuickTime } from "./quick-time.ts";
 
 const UNPACKED = join(ROOT, "build/prometheus/usr/bin/promtool");
 const PROMTOOL = existsSync(UNPACKED) ? UNPACKED : "promtool";
@@ -94,6 +95,7 @@ function ruleTest(gateways: number, members: string, elections: number, alerts: 
 }
 
 describe("ops/", () => {
+	useQuickTime();
 	let metrics = "";
 	before(async () => {
 		const served = await ServedCluster.start();

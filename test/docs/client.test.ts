@@ -13,6 +13,7 @@ import { secretText } from "../../platform/node/files/secret-file.ts";
 import { BalsaMember } from "../../platform/node/member/member.ts";
 import { CLUSTER_ID, HostCluster } from "../host/cli/host-cluster.ts";
 import { withVariables } from "../host/connect/variables.ts";
+import { useQuickTime } from "../quick-time.ts";
 import { blocksOf, ROOT } from "./references.ts";
 
 const AsyncFunction = (async () => {}).constructor as FunctionConstructor;
@@ -57,6 +58,7 @@ function run(code: string, members: HostCluster, options: client.ConnectOptions 
 }
 
 describe("the examples of connect", () => {
+	useQuickTime();
 	let members: HostCluster;
 	afterEach(() => members.stop());
 

@@ -10,6 +10,7 @@ import { BalsaMember } from "../../platform/node/member/member.ts";
 import { blocksOf } from "../boards/blocks.ts";
 import { CLUSTER_ID, HostCluster } from "../host/cli/host-cluster.ts";
 import { runCommand } from "../host/cli/in-process.ts";
+import { useQuickTime } from "../quick-time.ts";
 import { commandsIn } from "./commands.ts";
 import { ROOT } from "./references.ts";
 
@@ -25,6 +26,7 @@ function commandsOf(page: string, title: string): string[] {
 }
 
 describe("the pages, for a cluster with a key", () => {
+	useQuickTime();
 	let cluster: HostCluster;
 	let clusterId = CLUSTER_ID;
 	const path = (name: string) => join(cluster.folder, name);

@@ -11,6 +11,7 @@ import { readSecretFile } from "../../../platform/node/files/secret-file.ts";
 import { bridge } from "../../../scripts/harness/esp32/bridge.ts";
 import { Desk } from "../../../scripts/harness/esp32/desk.ts";
 import { commandsIn } from "../../docs/commands.ts";
+import { useQuickTime } from "../../quick-time.ts";
 import { describeXs } from "../../xs-tools.ts";
 import { runCommand } from "./in-process.ts";
 
@@ -25,6 +26,7 @@ function sense(cluster: Cluster): void {
 
 // Only Linux has more than one loopback address.
 (process.platform === "linux" ? describeXs : describe.skip)("balsa adopt for a running cluster", () => {
+	useQuickTime();
 	let desk: Desk;
 	let sockets: Socket[];
 	let cluster: string[];

@@ -19,12 +19,14 @@ import { Progress } from "../../../host/admin/backup/progress.ts";
 import { takeBackup } from "../../../host/admin/backup/state.ts";
 import { ROOT } from "../../../host/paths.ts";
 import { BalsaClient } from "../../../platform/node/client/client.ts";
+import { useQuickTime } from "../../quick-time.ts";
 import { CLUSTER_ID, HostCluster } from "./host-cluster.ts";
 import { runCommand } from "./in-process.ts";
 
 const WRITERS = 4;
 
 describe("balsa backup and restore", () => {
+	useQuickTime();
 	let cluster: HostCluster;
 	let path: string;
 	before(async () => {

@@ -3,12 +3,14 @@ import assert from "node:assert/strict";
 import { BASE_LEVEL, HIGHEST_LEVEL } from "../../../core/level.ts";
 import { raiseToBase } from "../../../host/admin/base-level.ts";
 import { waitFor } from "../../../host/emulator/expect.ts";
+import { useQuickTime } from "../../quick-time.ts";
 import { Tally } from "../../sim/tally.ts";
 import { HostCluster } from "./host-cluster.ts";
 
 const commandIn = (text: string) => /The update is not complete: run `balsa (.*?)`/.exec(text)?.[1];
 
 describe("a cluster below the base level, with a dead member", () => {
+	useQuickTime();
 	let cluster: HostCluster;
 	const status = async () => (await cluster.balsa("status", "--timeout", "2000")).out;
 	const level = async () => JSON.parse((await cluster.balsa("member", "list", "--json")).out).level;
@@ -44,6 +46,7 @@ describe("a cluster below the base level, with a dead member", () => {
 });
 
 describe("a cluster below the base level, with a state machine of its own", () => {
+	useQuickTime();
 	it("has an update that is not complete while a member is dead", async () => {
 		const cluster = await HostCluster.start(3, 0, undefined, [], BASE_LEVEL - 1);
 		const status = async () => (await cluster.balsa("status", "--timeout", "2000")).out;

@@ -7,6 +7,7 @@ import { NodeEntropy } from "../../../platform/node/drivers/entropy.ts";
 import { NodeFlash, SECTOR_BYTES } from "../../../platform/node/drivers/flash.ts";
 import { NodeGauges } from "../../../platform/node/drivers/gauges.ts";
 import { NodeNetwork } from "../../../platform/node/drivers/network.ts";
+import { useQuickTime } from "../../quick-time.ts";
 import { FakeInput } from "./fake-input.ts";
 import { CLUSTER_ID, HostCluster } from "./host-cluster.ts";
 import { type Outcome, runCommand } from "./in-process.ts";
@@ -32,6 +33,7 @@ async function dormant(path: string, port: number): Promise<{ end(): void }> {
 }
 
 describe("values on stdin, pages, and the age of local answers", () => {
+	useQuickTime();
 	let cluster: HostCluster;
 	let to: string[];
 	before(async () => {

@@ -8,6 +8,7 @@ import * as reasons from "../../../core/reasons.ts";
 import { OPERATION_WRITE } from "../../../core/wire/client-messages.ts";
 import { SILENT } from "../../core/client/fake-cluster.ts";
 import { CLUSTER_ID, UdpCluster } from "../../platform/node/udp-cluster.ts";
+import { useQuickTime } from "../../quick-time.ts";
 import { type Outcome, runCommand } from "./in-process.ts";
 import { balsa as child } from "./processes.ts";
 
@@ -26,6 +27,7 @@ function withoutOutput(words: string[]): Promise<{ code: number | null; error: s
 }
 
 describe("balsa: the command", () => {
+	useQuickTime();
 	let udp: UdpCluster;
 	let folder: string;
 	let to: string[];

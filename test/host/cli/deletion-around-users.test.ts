@@ -3,9 +3,11 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { useQuickTime } from "../../quick-time.ts";
 import { HostCluster } from "./host-cluster.ts";
 
 describe("a deletion around the users, while a dead member keeps the cluster at level 1", () => {
+	useQuickTime();
 	let cluster: HostCluster;
 	const file = (name: string) => join(cluster.folder, name);
 	const run = (line: string) => cluster.balsa(...line.split(" "), "--secret-file", file("key"));

@@ -13,6 +13,7 @@ import { ROOT } from "../../../host/paths.ts";
 import { check } from "../../../host/terminal/key-output.ts";
 import { refusal } from "../../../platform/node/client/answers.ts";
 import { CALLED, nameOf, SAMPLES_FILE, sampleOf } from "../../core/store/command-samples.ts";
+import { useQuickTime } from "../../quick-time.ts";
 import { CLUSTER_ID, HostCluster } from "./host-cluster.ts";
 import { runCommand } from "./in-process.ts";
 
@@ -127,6 +128,7 @@ function page(path: string): string {
 }
 
 describe("the clients of the store", () => {
+	useQuickTime();
 	before(async () => {
 		while (unused.length < 2 * CALLED.length) unused.push(await HostCluster.start(1));
 	});
@@ -138,6 +140,7 @@ describe("the clients of the store", () => {
 });
 
 describe("the cluster level of a command", () => {
+	useQuickTime();
 	it("is blamed for a refusal, and only a deletion of a range mentions the users", () => {
 		const refused = refusal(LEVEL_NOT_SPOKEN);
 		assert.throws(

@@ -9,6 +9,7 @@ import { imagesOfBackup } from "../../../host/launcher/restore.ts";
 import { ImageFlash } from "../../../platform/node/member/image.ts";
 import { profileNamed } from "../../../platform/node/member/profile.ts";
 import { survivorOf } from "../../../platform/node/member/tree-image.ts";
+import { useQuickTime } from "../../quick-time.ts";
 import { Scratch } from "../../stored/golden.ts";
 import { until } from "../emulator/wait.ts";
 import { CLUSTER_ID, HostCluster } from "./host-cluster.ts";
@@ -17,6 +18,7 @@ import { runCommand } from "./in-process.ts";
 const DAY_SECONDS = 86_400;
 
 describe("the restore of a backup with values that expire", () => {
+	useQuickTime();
 	const scratch = new Scratch();
 	let backup: Backup;
 

@@ -22,6 +22,7 @@ import { makeSecretFile } from "../../../platform/node/files/secret-file.ts";
 import { PROFILES } from "../../../platform/node/member/profile.ts";
 import { storeOf } from "../../../platform/node/member/restored-image.ts";
 import { golden as oldGolden } from "../../migration/old-clusters.ts";
+import { useQuickTime } from "../../quick-time.ts";
 import { FIRST_RELEASE as golden, Scratch } from "../../stored/golden.ts";
 import { CLUSTER_ID, PEERS } from "../../stored/samples.ts";
 import { runCommand } from "./in-process.ts";
@@ -32,6 +33,7 @@ const NOBODY = ["--cluster", "1=127.0.0.1:9", "--cluster-id", CLUSTER_ID];
 const SERVICE = 4321;
 
 describe("the files of commands", () => {
+	useQuickTime();
 	const scratch = new Scratch();
 	const path = (name: string) => scratch.path(name);
 	const modeOf = (name: string) => (statSync(path(name)).mode & 0o777).toString(8);

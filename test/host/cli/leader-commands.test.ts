@@ -1,9 +1,11 @@
 /** The commands transfer and drain, and reads from one member, with three members of a host. */
 import { strict as assert } from "node:assert";
+import { useQuickTime } from "../../quick-time.ts";
 import { HostCluster } from "./host-cluster.ts";
 import type { Outcome } from "./in-process.ts";
 
 describe("balsa: leadership, and reads at one member", () => {
+	useQuickTime();
 	let cluster: HostCluster;
 	const balsa = (...words: string[]): Promise<Outcome> => cluster.balsa(...words);
 

@@ -1,8 +1,10 @@
 /** The `balsa` commands about the time of leases, against a real member. */
 import assert from "node:assert/strict";
+import { useQuickTime } from "../../quick-time.ts";
 import { HostCluster } from "./host-cluster.ts";
 
 describe("balsa lease", () => {
+	useQuickTime();
 	let cluster: HostCluster;
 
 	before(async () => {

@@ -8,6 +8,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { livingProcesses } from "../../../host/cli/locks/process-table.ts";
 import { spawnTied } from "../../../host/system/tied.ts";
+import { useQuickTime } from "../../quick-time.ts";
 import { CLUSTER_ID, HostCluster } from "./host-cluster.ts";
 import { type Outcome, runCommand } from "./in-process.ts";
 
@@ -15,6 +16,7 @@ const COMMAND = join(import.meta.dirname, "../../../host/cli/balsa.mjs");
 const PAGE = join(import.meta.dirname, "../../../docs/client.md");
 
 describe("balsa lock and elect", () => {
+	useQuickTime();
 	let cluster: HostCluster;
 	let to: string[];
 

@@ -4,9 +4,11 @@ import assert from "node:assert/strict";
 import { EVENT_QUIET } from "../../../core/events.ts";
 import { LEADER } from "../../../core/raft/data/role.ts";
 import { ClusterLog } from "../../../host/admin/events.ts";
+import { useQuickTime } from "../../quick-time.ts";
 import { HostCluster } from "./host-cluster.ts";
 
 describe("balsa log", () => {
+	useQuickTime();
 	let cluster: HostCluster;
 	before(async () => {
 		cluster = await HostCluster.start(3);

@@ -8,11 +8,13 @@ import { targetOf } from "../../../host/connect/target.ts";
 import { clusterId } from "../../../host/terminal/parse.ts";
 import { MDNS_GROUP, MDNS_PORT } from "../../../host/testing/esp32/radio.ts";
 import { Bench, CLUSTER, COMPUTER } from "../../firmware/board/bench.ts";
+import { useQuickTime } from "../../quick-time.ts";
 import { runCommand } from "./in-process.ts";
 
 const OTHER = "0123456789abcdef";
 
 describe("--cluster mdns", () => {
+	useQuickTime();
 	let benches: Bench[] = [];
 	let socket: Socket;
 	before(async () => {

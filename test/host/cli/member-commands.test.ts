@@ -5,6 +5,7 @@ import { HIGHEST_LEVEL } from "../../../core/level.ts";
 import { OUTCOME_UNKNOWN } from "../../../core/reasons.ts";
 import { Administration } from "../../../host/admin/administration.ts";
 import { BalsaClient } from "../../../platform/node/client/client.ts";
+import { useQuickTime } from "../../quick-time.ts";
 import { CLUSTER_ID, HostCluster } from "./host-cluster.ts";
 import { type Outcome, runCommand } from "./in-process.ts";
 
@@ -20,6 +21,7 @@ function assertRefused(outcome: Outcome, name: string): void {
 }
 
 describe("balsa member", () => {
+	useQuickTime();
 	let cluster: HostCluster;
 	const balsa = (...words: string[]): Promise<Outcome> => cluster.balsa("member", ...words);
 	const list = async () => JSON.parse((await balsa("list", "--json")).out);

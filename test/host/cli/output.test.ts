@@ -6,12 +6,14 @@ import { closeSync, openSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { escaped, inert } from "../../../host/terminal/terminal-text.ts";
+import { useQuickTime } from "../../quick-time.ts";
 import { CLUSTER_ID, HostCluster } from "./host-cluster.ts";
 
 const COMMAND = join(import.meta.dirname, "../../../host/cli/balsa.mjs");
 const ACTING = "ä\x1b[2J\x7f\x9b\u202e\r👩‍🔧\t";
 
 describe("text of other people", () => {
+	useQuickTime();
 	it("has no controls in a line of `range`", () => {
 		assert.equal(escaped(Buffer.from(`${ACTING}\\\n`)), String.raw`ä\x1b[2J\x7f\xc2\x9b\xe2\x80\xae\r👩‍🔧\t\\\n`);
 		assert.equal(escaped(Uint8Array.of(0x9b, 0x1b, 0x41)), String.raw`\x9b\x1bA`);
@@ -26,6 +28,7 @@ describe("text of other people", () => {
 
 // macOS has no /dev/full, and its `script` has other options.
 (process.platform === "linux" ? describe : describe.skip)("the output of a process", () => {
+	useQuickTime();
 	let cluster: HostCluster;
 	before(async () => {
 		cluster = await HostCluster.start(1);

@@ -4,12 +4,14 @@ import { join } from "node:path";
 import { openUrl, URLS } from "../../../application/alerts/records.ts";
 import { NODE_CIPHER } from "../../../platform/node/drivers/cipher.ts";
 import { writeSecretFile } from "../../../platform/node/files/secret-file.ts";
+import { useQuickTime } from "../../quick-time.ts";
 import { HostCluster } from "./host-cluster.ts";
 
 const SECRET = { id: 7, bytes: Uint8Array.from({ length: 32 }, (_, at) => 7 * at) };
 const CLEAN = "http://127.0.0.1:1/topic";
 
 describe("a pasted URL", () => {
+	useQuickTime();
 	let cluster: HostCluster;
 	before(async () => {
 		cluster = await HostCluster.start(1, 0, undefined, [SECRET]);

@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { freePorts } from "../../../scripts/harness/ports.ts";
-import type { Outcome } from "./in-process.ts";
+import { type Outcome, runCommand } from "./in-process.ts";
 
 const COMMAND = fileURLToPath(new URL("../../../host/cli/balsa.mjs", import.meta.url));
 
@@ -43,7 +43,7 @@ export class Processes {
 		const peers = ids.map((id) => `${id}=${cluster.address(id)}`).join(",");
 		for (const id of ids) {
 			const words = ["format", "--id", `${id}`, "--data", cluster.folder, "--peers", peers, "--timeouts", "boards"];
-			const { code, error } = await balsa([...words, "--no-key", "--cluster-id", cluster.clusterId]);
+			const { code, error } = await runCommand([...words, "--no-key", "--cluster-id", cluster.clusterId]);
 			if (code !== 0) throw new Error(error);
 		}
 		await Promise.all(ids.map((id) => cluster.serve(id)));

@@ -9,6 +9,7 @@ import { Gateway } from "../../../host/gateway/gateway.ts";
 import { formattedImage } from "../../../platform/node/member/image.ts";
 import { flashPath } from "../../../platform/node/member/member.ts";
 import { PROFILES, profileNamed, profileOf, profileOfFile } from "../../../platform/node/member/profile.ts";
+import { useQuickTime } from "../../quick-time.ts";
 import { CLUSTER_ID, HostCluster } from "./host-cluster.ts";
 import { runCommand } from "./in-process.ts";
 
@@ -16,6 +17,7 @@ const A = profileNamed("A");
 const IDENTITY = { clusterHigh: 0x0ba15a00, clusterLow: 0x11223344, id: 1, incarnation: 1 };
 
 describe("profile A", () => {
+	useQuickTime();
 	it("has room for 128 keys with 8 KiB beside seven places in a line, and for two leases a member", () => {
 		const places = PROFILE_A.members * pairBytes("pump/w".length + 12, "board 7".length);
 		assert.ok(capacityBytes(PROFILE_A) >= 128 * pairBytes(12, 52) + places);

@@ -24,6 +24,7 @@ import { parseClusterId } from "../../../platform/node/drivers/cluster-id.ts";
 import { formattedImage, ImageFlash } from "../../../platform/node/member/image.ts";
 import { BalsaMember, flashPath } from "../../../platform/node/member/member.ts";
 import { profileNamed, profileOfFile } from "../../../platform/node/member/profile.ts";
+import { useQuickTime } from "../../quick-time.ts";
 import { CLUSTER_ID, HostCluster } from "./host-cluster.ts";
 import { runCommand } from "./in-process.ts";
 
@@ -60,6 +61,7 @@ function imageOf({ limits, partitionBytes }: typeof F): Uint8Array {
 }
 
 describe("profile F in the commands", () => {
+	useQuickTime();
 	const full = backupOf(KEYS, 3);
 	let folder: string;
 	let path: string;

@@ -14,9 +14,8 @@ import { Configuration, ROLE_VOTER } from "../../../core/configuration.ts";
 import { ensureFlash, FLASH_FILE_BYTES } from "../../../host/emulator/flash-file.ts";
 import { formattedImage } from "../../../platform/node/member/image.ts";
 import { type Outcome, runCommand } from "./in-process.ts";
-import { balsa, Processes } from "./processes.ts";
+import { Processes } from "./processes.ts";
 
-/** Runs the command in this process, for tests that need no other. */
 const recover = (...words: string[]): Promise<Outcome> => runCommand(["recover", ...words]);
 
 describe("balsa recover: a majority is lost for good", () => {
@@ -28,7 +27,7 @@ describe("balsa recover: a majority is lost for good", () => {
 
 	it("lets a single member serve again that has lost its hard state", async () => {
 		cluster = await Processes.start(1);
-		assert.equal((await balsa(["put", "colour", "blue", ...cluster.at([1])])).code, 0);
+		assert.equal((await runCommand(["put", "colour", "blue", ...cluster.at([1])])).code, 0);
 		await cluster.end(1, "SIGKILL");
 		const path = cluster.flash(1);
 		writeFileSync(path, readFileSync(path).fill(0, 2 * 4096, 6 * 4096));
@@ -43,7 +42,7 @@ describe("balsa recover: a majority is lost for good", () => {
 	it("continues from the flash of one of three members, accepts writes, and grows again", async () => {
 		cluster = await Processes.start(3);
 		const all = cluster.at([1, 2, 3]);
-		assert.equal((await balsa(["put", "colour", "blue", ...all])).code, 0);
+		assert.equal((await runCommand(["put", "colour", "blue", ...all])).code, 0);
 		const survivor = cluster.flash(2);
 		const locked = await recover(survivor, "--force", "--cluster-id", cluster.clusterId);
 		assert.equal(locked.code, 1);
@@ -58,7 +57,7 @@ describe("balsa recover: a majority is lost for good", () => {
 		assert.ok(old.equals(readFileSync(survivor)), "reading the survivor changes nothing");
 		for (const id of [1, 3]) rmSync(cluster.flash(id));
 
-		const untold = await balsa(["recover", survivor, "--force"]);
+		const untold = await runCommand(["recover", survivor, "--force"]);
 		assert.equal(untold.code, 2);
 		assert.match(untold.error, new RegExp(`--cluster-id ${cluster.clusterId}`));
 		const wrong = await recover(survivor, "--force", "--cluster-id", "1111111111111111");
@@ -78,20 +77,20 @@ describe("balsa recover: a majority is lost for good", () => {
 
 		await cluster.serve(2);
 		const alone = cluster.at([2], id);
-		assert.equal((await balsa(["get", "colour", ...alone])).out, "blue\n");
-		const written = await balsa(["put", "colour", "green", ...alone]);
+		assert.equal((await runCommand(["get", "colour", ...alone])).out, "blue\n");
+		const written = await runCommand(["put", "colour", "green", ...alone]);
 		assert.match(written.out, /^revision \d{10,}\n$/);
 		const join = ["format", "--no-key", "--join", "--id", "1", "--data", cluster.folder, "--cluster-id", id];
-		assert.equal((await balsa(join)).code, 0);
+		assert.equal((await runCommand(join)).code, 0);
 		await cluster.serve(1);
-		const added = await balsa(["member", "add", "1", "--address", cluster.address(1), ...alone]);
+		const added = await runCommand(["member", "add", "1", "--address", cluster.address(1), ...alone]);
 		assert.equal(added.code, 0, added.error);
 		assert.equal(
-			(await balsa(["get", "colour", "--follower", "--from", "1", ...cluster.at([1, 2], id)])).out,
+			(await runCommand(["get", "colour", "--follower", "--from", "1", ...cluster.at([1, 2], id)])).out,
 			"green\n",
 		);
 		// The old image belongs to a cluster that no longer exists. The two cannot hear each other.
-		assert.equal((await balsa(["get", "colour", "--timeout", "500", ...cluster.at([1, 2])])).code, 1);
+		assert.equal((await runCommand(["get", "colour", "--timeout", "500", ...cluster.at([1, 2])])).code, 1);
 	});
 
 	it("recovers from a board's flash, and tells the launcher that the other boards are gone", async () => {
@@ -126,7 +125,7 @@ describe("balsa recover: a majority is lost for good", () => {
 	it("keeps the old flash when it is interrupted, and completes when it is repeated", async () => {
 		cluster = await Processes.start(0);
 		const format = ["--id", "1", "--data", cluster.folder, "--peers", "1=127.0.0.1:7000"];
-		await balsa(["format", "--no-key", ...format, "--cluster-id", cluster.clusterId]);
+		await runCommand(["format", "--no-key", ...format, "--cluster-id", cluster.clusterId]);
 		const path = cluster.flash(1);
 		const old = readFileSync(path);
 		// The state after an interruption: the old image under its backup name, and half of the new one.
@@ -142,7 +141,7 @@ describe("balsa recover: a majority is lost for good", () => {
 	it("refuses by name a file from which no cluster can be recovered", async () => {
 		cluster = await Processes.start(0);
 		const format = ["--id", "1", "--data", cluster.folder, "--join", "--cluster-id", cluster.clusterId];
-		await balsa(["format", "--no-key", ...format]);
+		await runCommand(["format", "--no-key", ...format]);
 		const path = cluster.flash(1);
 		const joining = await recover(path, "--force", "--cluster-id", cluster.clusterId);
 		assert.match(joining.error, /^balsa: NO_STATE: /);

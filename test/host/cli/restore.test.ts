@@ -13,6 +13,7 @@ import { readSecretFile } from "../../../platform/node/files/secret-file.ts";
 import { ImageFlash } from "../../../platform/node/member/image.ts";
 import { profileNamed, profileOf } from "../../../platform/node/member/profile.ts";
 import { survivorOf } from "../../../platform/node/member/tree-image.ts";
+import { useQuickTime } from "../../quick-time.ts";
 import { FIRST_RELEASE as golden, Scratch } from "../../stored/golden.ts";
 import { CLUSTER_ID, PEERS } from "../../stored/samples.ts";
 import { HostCluster } from "./host-cluster.ts";
@@ -28,6 +29,7 @@ async function withVariable(secretFile: string, words: readonly string[]): Promi
 }
 
 describe("a new cluster from old data", () => {
+	useQuickTime();
 	const scratch = new Scratch();
 	const restore = (backup: string) => ["restore", backup, "--peers", PEERS, "--data", scratch.folder, "--force"];
 	const recover = () => ["recover", scratch.path("1.flash"), "--force", "--cluster-id", CLUSTER_ID];

@@ -5,11 +5,13 @@ import { mock } from "node:test";
 import { readBackup } from "../../../host/admin/backup/file.ts";
 import { BalsaClient } from "../../../platform/node/client/client.ts";
 import { readSecretFile } from "../../../platform/node/files/secret-file.ts";
+import { useQuickTime } from "../../quick-time.ts";
 import { esp32Image } from "../update/esp32-image.ts";
 import { HostCluster } from "./host-cluster.ts";
 import { runCommand } from "./in-process.ts";
 
 describe("a cluster with a key", () => {
+	useQuickTime();
 	const secret = { id: 1, bytes: new Uint8Array(32).fill(0xa5) };
 	let cluster: HostCluster;
 	let secretFile = "";
@@ -196,6 +198,7 @@ describe("a cluster with a key", () => {
 });
 
 describe("a replaced member that still runs at the address in --cluster", () => {
+	useQuickTime();
 	let cluster: HostCluster;
 	after(() => cluster.stop());
 
@@ -226,6 +229,7 @@ describe("a replaced member that still runs at the address in --cluster", () => 
 });
 
 describe("the retirement of a key", () => {
+	useQuickTime();
 	let cluster: HostCluster;
 	afterEach(() => {
 		mock.restoreAll();

@@ -15,6 +15,7 @@ import { formattedImage, ImageFlash } from "../../../platform/node/member/image.
 import { flashPath } from "../../../platform/node/member/member.ts";
 import { profileNamed, profileOfFile, SMALL_PARTITION_BYTES } from "../../../platform/node/member/profile.ts";
 import { BenchNode, formatted } from "../../../sim/bench/node.ts";
+import { useQuickTime } from "../../quick-time.ts";
 import { CLUSTER_ID, HostCluster } from "./host-cluster.ts";
 import { runCommand } from "./in-process.ts";
 
@@ -25,6 +26,7 @@ const keyOf = (number: number) => `${number % KEYS}`.padStart(keyBytes, "k");
 const textOf = (number: number) => `${number}`.padStart(valueBytes, "v");
 
 describe("the small journal of profile A", () => {
+	useQuickTime();
 	it("holds both snapshots at their largest, and a log of far more than the RAM and the reserve", () => {
 		const layout = planLayout(new ImageFlash(undefined, SMALL_PARTITION_BYTES), PROFILE_A);
 		assert.deepEqual([layout.snapshotSectors, layout.logSectors, canMove(layout)], [6, 92, true]);

@@ -5,12 +5,14 @@ import { join } from "node:path";
 import { LEADER } from "../../../core/raft/data/role.ts";
 import { waitFor } from "../../../host/emulator/expect.ts";
 import { flipValue } from "../../../sim/faults/memory-strikes.ts";
+import { useQuickTime } from "../../quick-time.ts";
 import { CLUSTER_ID, HostCluster } from "./host-cluster.ts";
 import { type Outcome, runCommand } from "./in-process.ts";
 
 const LIMIT_MS = 60_000;
 
 describe("balsa status, with failing hardware,", () => {
+	useQuickTime();
 	let cluster: HostCluster;
 	before(async () => {
 		cluster = await HostCluster.start(3);

@@ -3,12 +3,14 @@ import assert from "node:assert/strict";
 import { copyFileSync, existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { flashPath } from "../../../platform/node/member/member.ts";
+import { useQuickTime } from "../../quick-time.ts";
 import { CLUSTER_ID, HostCluster } from "./host-cluster.ts";
 import { balsa } from "./processes.ts";
 
 const KEY = Buffer.from("a5".repeat(32));
 
 describe("the file -", () => {
+	useQuickTime();
 	const home = process.cwd();
 	let cluster: HostCluster;
 	const at = () => ["--cluster", `1=${cluster.address(1)}`, "--cluster-id", CLUSTER_ID];

@@ -8,6 +8,7 @@ import { WRITE_ROWS } from "../../../core/wire/records.ts";
 import type { WriteTrace } from "../../../host/admin/traces.ts";
 import { waitFor } from "../../../host/emulator/expect.ts";
 import type { BalsaClient } from "../../../platform/node/client/client.ts";
+import { useQuickTime } from "../../quick-time.ts";
 import { ServedCluster } from "../gateway/served-cluster.ts";
 
 interface ExportedSpan {
@@ -18,6 +19,7 @@ interface ExportedSpan {
 }
 
 describe("balsa trace", () => {
+	useQuickTime();
 	let served: ServedCluster;
 	let client: BalsaClient;
 	before(async () => {

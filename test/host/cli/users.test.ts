@@ -3,10 +3,12 @@ import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { commandsIn } from "../../docs/commands.ts";
+import { useQuickTime } from "../../quick-time.ts";
 import { HostCluster } from "./host-cluster.ts";
 import { type Outcome, runCommand } from "./in-process.ts";
 
 describe("keys beside the records of users", () => {
+	useQuickTime();
 	let cluster: HostCluster;
 	const file = (name: string) => join(cluster.folder, name);
 	const run = (line: string): Promise<Outcome> =>

@@ -6,6 +6,7 @@ import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { main } from "../../../host/cli/main.ts";
+import { useQuickTime } from "../../quick-time.ts";
 import { CLUSTER_ID, HostCluster } from "./host-cluster.ts";
 
 const COMMAND = fileURLToPath(new URL("../../../host/cli/balsa.mjs", import.meta.url));
@@ -45,6 +46,7 @@ class Watching {
 }
 
 describe("balsa watch", () => {
+	useQuickTime();
 	let cluster: HostCluster;
 
 	before(async () => {

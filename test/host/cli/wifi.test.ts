@@ -9,6 +9,7 @@ import { bridge } from "../../../scripts/harness/esp32/bridge.ts";
 import { Desk } from "../../../scripts/harness/esp32/desk.ts";
 import { blocksOf } from "../../boards/blocks.ts";
 import { commandsIn } from "../../docs/commands.ts";
+import { useQuickTime } from "../../quick-time.ts";
 import { describeXs } from "../../xs-tools.ts";
 import { withVariables } from "../connect/variables.ts";
 import { HostCluster } from "./host-cluster.ts";
@@ -18,6 +19,7 @@ const LONGEST = { ssid: "é".repeat(16), password: "€".repeat(21) };
 
 // Only Linux has more than one loopback address.
 (process.platform === "linux" ? describeXs : describe.skip)("the Wi-Fi of a new project's boards", () => {
+	useQuickTime();
 	let desk: Desk;
 	let sockets: Socket[];
 	let cluster: string[];

@@ -6,6 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { add, update } from "../../../application/recipes/all.ts";
 import { ClusterError, type ConnectOptions, connect, Lock, type RemoteCluster } from "../../../host/exports/client.ts";
 import { secretText } from "../../../platform/node/files/secret-file.ts";
+import { useQuickTime } from "../../quick-time.ts";
 import { CLUSTER_ID, HostCluster } from "../cli/host-cluster.ts";
 import { withVariables } from "./variables.ts";
 
@@ -46,6 +47,7 @@ function compete(cluster: RemoteCluster, job: string, name: string, log: string[
 }
 
 describe("connect", () => {
+	useQuickTime();
 	use(() => HostCluster.start(3));
 
 	it("reads, writes, lists and deletes, as text and as bytes", async () => {
@@ -203,6 +205,7 @@ describe("connect", () => {
 });
 
 describe("connect, when members die", () => {
+	useQuickTime();
 	use(() => HostCluster.start(3));
 
 	async function leader(): Promise<number> {
@@ -262,6 +265,7 @@ describe("connect, when members die", () => {
 });
 
 describe("connect, to a cluster with a key", () => {
+	useQuickTime();
 	const secret = { id: 1, bytes: new Uint8Array(32).fill(0xa5) };
 	const file = (name: string) => join(members.folder, name);
 	use(() => HostCluster.start(1, 0, undefined, [secret]));

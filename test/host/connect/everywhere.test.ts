@@ -8,9 +8,11 @@ import { PROFILE_A } from "../../../core/limits.ts";
 import { connect, Lock, type RemoteCluster } from "../../../host/exports/client.ts";
 import { PROFILES } from "../../../platform/node/member/profile.ts";
 import { runEverywhere } from "../../application/everywhere.ts";
+import { useQuickTime } from "../../quick-time.ts";
 import { CLUSTER_ID, HostCluster } from "../cli/host-cluster.ts";
 
 describe("the Cluster of connect()", () => {
+	useQuickTime();
 	let members: HostCluster;
 	let own: RemoteCluster;
 	let other: RemoteCluster;

@@ -1,10 +1,12 @@
 /** The watch of a computer that no leader answers. */
 import assert from "node:assert/strict";
 import { connect } from "../../../host/exports/client.ts";
+import { useQuickTime } from "../../quick-time.ts";
 import { CLUSTER_ID, HostCluster } from "../cli/host-cluster.ts";
 import { until } from "../emulator/wait.ts";
 
 describe("a watch on a computer", () => {
+	useQuickTime();
 	it("drops a key whose lease has lapsed in an outage, and has it again with the leader", async function () {
 		this.timeout(120_000);
 		const members = await HostCluster.start(1);

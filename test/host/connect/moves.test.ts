@@ -10,6 +10,7 @@ import { connect } from "../../../host/connect/connect.ts";
 import { BalsaMember } from "../../../platform/node/member/member.ts";
 import { freePorts } from "../../../scripts/harness/ports.ts";
 import { Program } from "../../boards/program.ts";
+import { useQuickTime } from "../../quick-time.ts";
 import { CLUSTER_ID, HostCluster } from "../cli/host-cluster.ts";
 import { runCommand } from "../cli/in-process.ts";
 import { balsa as runProcess } from "../cli/processes.ts";
@@ -26,6 +27,7 @@ async function eventually(what: string, holds: () => Promise<boolean> | boolean)
 }
 
 describe("clients of members that move", () => {
+	useQuickTime();
 	let cluster: HostCluster;
 	let keyFile: string;
 	/** By id - 1: where the member is now. */

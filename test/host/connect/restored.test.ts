@@ -8,6 +8,7 @@ import { Overview } from "../../../host/page/server/overview.ts";
 import { ViewServer } from "../../../host/page/server/server.ts";
 import type { BalsaClient } from "../../../platform/node/client/client.ts";
 import { clusterIdText } from "../../../platform/node/drivers/cluster-id.ts";
+import { useQuickTime } from "../../quick-time.ts";
 import { FIRST_RELEASE, Scratch } from "../../stored/golden.ts";
 import { HostCluster } from "../cli/host-cluster.ts";
 import { until } from "../emulator/wait.ts";
@@ -17,6 +18,7 @@ const WAIT_MS = 60_000;
 const REVISION = 0xa00000000000;
 
 describe("a computer in a restored cluster", () => {
+	useQuickTime();
 	const scratch = new Scratch();
 	let members: HostCluster;
 	let client: BalsaClient;

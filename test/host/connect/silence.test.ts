@@ -2,11 +2,13 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import { connect, Lock } from "../../../host/exports/client.ts";
 import { BalsaMember } from "../../../platform/node/member/member.ts";
+import { useQuickTime } from "../../quick-time.ts";
 import { CLUSTER_ID, HostCluster } from "../cli/host-cluster.ts";
 import { runCommand } from "../cli/in-process.ts";
 import { until } from "../emulator/wait.ts";
 
 describe("a script whose cluster is restored", () => {
+	useQuickTime();
 	it("says once that no member answers its job, its watch or its lock, and that the id has changed", async () => {
 		const members = await HostCluster.start(1);
 		const lines: string[][] = [[], [], [], []];

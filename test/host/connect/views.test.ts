@@ -8,6 +8,7 @@ import { type Limits, PROFILE_A, PROFILE_F, PROFILE_L } from "../../../core/limi
 import { connect, type RemoteCluster } from "../../../host/exports/client.ts";
 import type { RemoteHost } from "../../../platform/node/client/remote-host.ts";
 import { PROFILES } from "../../../platform/node/member/profile.ts";
+import { useQuickTime } from "../../quick-time.ts";
 import { CLUSTER_ID, HostCluster } from "../cli/host-cluster.ts";
 
 let members: HostCluster;
@@ -38,6 +39,7 @@ async function fill(from: number, to: number, nameOf: (at: number) => string, va
 }
 
 describe("a view of several pages in a store whose history lasts for no two of them", () => {
+	useQuickTime();
 	let pages: number;
 	let between: () => Promise<unknown>;
 
@@ -112,6 +114,7 @@ describe("a view of several pages in a store whose history lasts for no two of t
 });
 
 describe("a queue through connect()", () => {
+	useQuickTime();
 	const item = (at: number) => `q/${sortable(at)}`;
 	afterEach(stop);
 

@@ -4,6 +4,7 @@ import { once } from "node:events";
 import { Health } from "../../../host/entities/health.ts";
 import { BalsaClient } from "../../../platform/node/client/client.ts";
 import { parseClusterId } from "../../../platform/node/drivers/cluster-id.ts";
+import { useQuickTime } from "../../quick-time.ts";
 import { CLUSTER_ID, HostCluster } from "../cli/host-cluster.ts";
 import { report } from "./failed-program.ts";
 
@@ -11,6 +12,7 @@ import { report } from "./failed-program.ts";
 const HOUR_MS = 3_600_000;
 
 describe("the health of the boards", () => {
+	useQuickTime();
 	let cluster: HostCluster;
 	let client: BalsaClient;
 

@@ -5,11 +5,12 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { ROOT } from "../../../host/paths.ts";
 import { EtcdClient } from "../../../scripts/harness/etcd-client.ts";
+import { useQuickTime } from "../../quick-time.ts";
 import { CLUSTER_ID, HostCluster } from "../cli/host-cluster.ts";
 import { runCommand } from "../cli/in-process.ts";
-import { balsa } from "../cli/processes.ts";
 
 describe("balsa gateway", () => {
+	useQuickTime();
 	let cluster: HostCluster;
 	let child: ChildProcess | undefined;
 	let output = "";
@@ -101,7 +102,7 @@ describe("balsa gateway", () => {
 			[...at("0.0.0.0:2379"), ...all, "--no-key"],
 			at("localhost:2379"),
 		])
-			assert.match((await balsa(words)).error, /--cluster-id needs --cluster/);
+			assert.match((await runCommand(words)).error, /--cluster-id needs --cluster/);
 	});
 
 	it("says what to do if the port is taken", async () => {

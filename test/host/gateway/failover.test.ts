@@ -1,9 +1,11 @@
 import assert from "node:assert/strict";
+import { useQuickTime } from "../../quick-time.ts";
 import { describeEtcdctl, etcdctl } from "./etcdctl.ts";
 import { Running } from "./running.ts";
 import { ServedCluster } from "./served-cluster.ts";
 
 describeEtcdctl("etcdctl goes on when a gateway or the leader dies", () => {
+	useQuickTime();
 	let served: ServedCluster;
 	beforeEach(async () => {
 		served = await ServedCluster.start();

@@ -3,6 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { Gateway } from "../../../host/gateway/gateway.ts";
 import { PROFILES } from "../../../platform/node/member/profile.ts";
 import { EtcdClient } from "../../../scripts/harness/etcd-client.ts";
+import { useQuickTime } from "../../quick-time.ts";
 import { HostCluster } from "../cli/host-cluster.ts";
 
 /** A multiple of the operations of a transaction. */
@@ -11,6 +12,7 @@ const DELETIONS = 1024;
 const OPERATIONS_MAX = 16;
 
 describe("the gateway", () => {
+	useQuickTime();
 	let cluster: HostCluster;
 	let gateway: Gateway;
 	let client: EtcdClient;

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import type { OutgoingHttpHeaders } from "node:http";
 import { EtcdClient } from "../../../scripts/harness/etcd-client.ts";
 import { EtcdProgram } from "../../../scripts/harness/etcd-program.ts";
+import { useQuickTime } from "../../quick-time.ts";
 import { describeEtcdctl, ETCD } from "./etcdctl.ts";
 import { ask, base64 } from "./http.ts";
 import { ServedCluster } from "./served-cluster.ts";
@@ -11,6 +12,7 @@ const [A, B, C] = ["a", "b", "c"].map(base64);
 const OWN = /"(cluster_id|member_id|raft_term)":"\d+",?/g;
 
 describeEtcdctl("the gateway's JSON API beside etcd's", () => {
+	useQuickTime();
 	let etcd: EtcdProgram;
 	let served: ServedCluster;
 	let address: string;

@@ -8,6 +8,7 @@ import { promisify } from "node:util";
 import { ROUTES } from "../../../host/gateway/json/routes.ts";
 import { ROOT } from "../../../host/paths.ts";
 import { EtcdClient } from "../../../scripts/harness/etcd-client.ts";
+import { useQuickTime } from "../../quick-time.ts";
 import { ask, base64, begin, curl, linesOf } from "./http.ts";
 import { ServedCluster } from "./served-cluster.ts";
 
@@ -15,6 +16,7 @@ const MODULES = join(ROOT, "build/etcd3gw/usr/lib/python3/dist-packages");
 const [A, B, C] = ["a", "b", "c"].map(base64);
 
 describe("the gateway's JSON API", () => {
+	useQuickTime();
 	let served: ServedCluster;
 	let address: string;
 	before(async () => {

@@ -3,10 +3,12 @@ import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { withPrefix } from "../../../platform/node/client/client.ts";
 import { EtcdClient } from "../../../scripts/harness/etcd-client.ts";
+import { useQuickTime } from "../../quick-time.ts";
 import { placesAt } from "./many-watches.ts";
 import { ServedCluster } from "./served-cluster.ts";
 
 describe("the gateway's services Lock and Election", () => {
+	useQuickTime();
 	let served: ServedCluster;
 	let keys: EtcdClient;
 	const clients: EtcdClient[] = [];

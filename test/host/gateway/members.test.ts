@@ -1,8 +1,10 @@
 import assert from "node:assert/strict";
+import { useQuickTime } from "../../quick-time.ts";
 import { describeEtcdctl, etcdctl } from "./etcdctl.ts";
 import { ServedCluster } from "./served-cluster.ts";
 
 describeEtcdctl("etcdctl at the gateway", () => {
+	useQuickTime();
 	let served: ServedCluster;
 	let address: string;
 	beforeEach(async () => {

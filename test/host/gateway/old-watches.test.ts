@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import { Gateway } from "../../../host/gateway/gateway.ts";
 import { type BalsaClient, withPrefix } from "../../../platform/node/client/client.ts";
+import { useQuickTime } from "../../quick-time.ts";
 import { HostCluster } from "../cli/host-cluster.ts";
 import { until } from "../emulator/wait.ts";
 import { describeEtcdctl } from "./etcdctl.ts";
@@ -10,6 +11,7 @@ import { Running } from "./running.ts";
 import { WatchClient } from "./watch-client.ts";
 
 describeEtcdctl("a watch from before the history", () => {
+	useQuickTime();
 	let cluster: HostCluster;
 	let native: BalsaClient;
 	let gateway: Gateway;

@@ -14,6 +14,7 @@ import { spawnTied } from "../../../host/system/tied.ts";
 import { type BalsaClient, withPrefix } from "../../../platform/node/client/client.ts";
 import { profileNamed } from "../../../platform/node/member/profile.ts";
 import { freePorts } from "../../../scripts/harness/ports.ts";
+import { useQuickTime } from "../../quick-time.ts";
 import { CLUSTER_ID, HostCluster } from "../cli/host-cluster.ts";
 import { until } from "../emulator/wait.ts";
 import { describeEtcdctl, etcdctl, spawnEtcdctl } from "./etcdctl.ts";
@@ -29,6 +30,7 @@ const LEASE_SECONDS = 60;
 const HOLD = ["sh", "-c", `trap 'kill $!; exit 0' USR1; sleep 300 & echo "held by $$"; wait`];
 
 describeEtcdctl("beside a lock or an election of etcdctl", () => {
+	useQuickTime();
 	let served: ServedCluster;
 	let address: string;
 	let client: BalsaClient;
@@ -117,6 +119,7 @@ describeEtcdctl("beside a lock or an election of etcdctl", () => {
 });
 
 describeEtcdctl("etcdctl, `balsa lock` and a Lock on Node.js", () => {
+	useQuickTime();
 	let cluster: HostCluster;
 	let client: BalsaClient;
 	let address: string;

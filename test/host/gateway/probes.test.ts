@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Configuration } from "../../../core/configuration.ts";
+import { useQuickTime } from "../../quick-time.ts";
 import { ServedCluster } from "./served-cluster.ts";
 
 const ELECTION_MS_MAX = new Configuration(1).electionMsMax;
@@ -8,6 +9,7 @@ const ELECTION_MS_MAX = new Configuration(1).electionMsMax;
 const ANSWER_MS = 1500;
 
 describe("the gateway's pages for monitoring", () => {
+	useQuickTime();
 	let served: ServedCluster;
 	let port: number;
 	beforeEach(async () => {

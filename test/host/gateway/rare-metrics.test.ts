@@ -8,12 +8,14 @@ import { encodeReport } from "../../../core/text/problem-report.ts";
 import { Codec } from "../../../core/wire/codec.ts";
 import { pause, waitFor } from "../../../host/emulator/expect.ts";
 import { NodeClock } from "../../../platform/node/drivers/clock.ts";
+import { useQuickTime } from "../../quick-time.ts";
 import { ServedCluster } from "./served-cluster.ts";
 
 const LIMIT_MS = 60_000;
 const HOUR_MS = 3_600_000;
 
 describe("the gateway's metrics", () => {
+	useQuickTime();
 	let served: ServedCluster;
 	let port: number;
 	beforeEach(async () => {

@@ -1,10 +1,12 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
+import { useQuickTime } from "../../quick-time.ts";
 import { HostCluster } from "../cli/host-cluster.ts";
 import { describeEtcdctl, etcdctl } from "./etcdctl.ts";
 import { ServedCluster } from "./served-cluster.ts";
 
 describeEtcdctl("etcdctl snapshot save", () => {
+	useQuickTime();
 	it("saves a backup of which `balsa restore` makes a new cluster", async () => {
 		const served = await ServedCluster.start();
 		const address = `127.0.0.1:${(await served.open()).port}`;

@@ -3,11 +3,13 @@ import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { useQuickTime } from "../../quick-time.ts";
 import { describeEtcdctl, etcdctl } from "./etcdctl.ts";
 import { curl } from "./http.ts";
 import { ServedCluster } from "./served-cluster.ts";
 
 describeEtcdctl("etcdctl and curl over TLS", () => {
+	useQuickTime();
 	let served: ServedCluster;
 	let folder: string;
 	const file = (name: string) => join(folder, name);

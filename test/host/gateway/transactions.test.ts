@@ -11,6 +11,7 @@ import { leaseService } from "../../../host/gateway/leases.ts";
 import type { TransactionRequest } from "../../../host/gateway/messages.ts";
 import { type BalsaClient, withPrefix } from "../../../platform/node/client/client.ts";
 import type { Message } from "../../../scripts/verify/oracle/gateway/server.ts";
+import { useQuickTime } from "../../quick-time.ts";
 import { HostCluster } from "../cli/host-cluster.ts";
 
 const { Txn } = describedIn("etcd.proto")("etcdserverpb.KV");
@@ -239,6 +240,7 @@ function describeKeepAlives(): void {
 }
 
 describe("at the gateway,", () => {
+	useQuickTime();
 	before(start);
 	after(async () => {
 		other.destroy();

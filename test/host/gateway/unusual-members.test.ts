@@ -7,10 +7,12 @@ import { Gateway } from "../../../host/gateway/gateway.ts";
 import { BalsaClient, type ClientOptions } from "../../../platform/node/client/client.ts";
 import { parseClusterId } from "../../../platform/node/drivers/cluster-id.ts";
 import { readClientFile } from "../../../platform/node/files/secret-file.ts";
+import { useQuickTime } from "../../quick-time.ts";
 import { CLUSTER_ID, HostCluster } from "../cli/host-cluster.ts";
 import { until } from "../emulator/wait.ts";
 
 describe("the monitoring of", () => {
+	useQuickTime();
 	let cluster: HostCluster;
 	let client: BalsaClient;
 	let gateway: Gateway;

@@ -9,6 +9,7 @@ import { Gateway } from "../../../host/gateway/gateway.ts";
 import { BalsaClient, type ClientOptions } from "../../../platform/node/client/client.ts";
 import { Connection } from "../../../platform/node/client/connection.ts";
 import { readClientFile } from "../../../platform/node/files/secret-file.ts";
+import { useQuickTime } from "../../quick-time.ts";
 import { CLUSTER_ID, HostCluster } from "../cli/host-cluster.ts";
 import { placesAt } from "./many-watches.ts";
 import { keysNamed, WatchClient } from "./watch-client.ts";
@@ -17,6 +18,7 @@ const PLACES = 16;
 const MINUTE_MS = 60_000;
 
 describe("watches at a member with a key", () => {
+	useQuickTime();
 	const key = { id: 1, bytes: new Uint8Array(32).fill(0xa5) };
 	let cluster: HostCluster;
 	let target: ClientOptions;

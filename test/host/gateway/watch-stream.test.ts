@@ -9,6 +9,7 @@ import type { Gateway } from "../../../host/gateway/gateway.ts";
 import { watchService } from "../../../host/gateway/watch/watches.ts";
 import { type BalsaClient, withPrefix } from "../../../platform/node/client/client.ts";
 import { EtcdClient } from "../../../scripts/harness/etcd-client.ts";
+import { useQuickTime } from "../../quick-time.ts";
 import { followThroughFailures, placesAt } from "./many-watches.ts";
 import { ServedCluster } from "./served-cluster.ts";
 import { keysNamed, type Response, WatchClient } from "./watch-client.ts";
@@ -62,6 +63,7 @@ class StalledCall extends Duplex {
 }
 
 describe("a stream of watches at the gateway", () => {
+	useQuickTime();
 	let served: ServedCluster;
 	let native: BalsaClient;
 	let gateway: Gateway;

@@ -2,11 +2,13 @@ import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Writers } from "../../../host/gateway/writers.ts";
 import { EtcdClient } from "../../../scripts/harness/etcd-client.ts";
+import { useQuickTime } from "../../quick-time.ts";
 import { ServedCluster } from "./served-cluster.ts";
 
 const CLIENTS = 50;
 
 describe("writes at the gateway", () => {
+	useQuickTime();
 	it("happen once each, and leave no session behind", async () => {
 		const served = await ServedCluster.start();
 		const gateway = await served.open();

@@ -9,12 +9,14 @@ import { type Range, scan } from "../../../host/page/server/scan.ts";
 import type { BalsaClient, Pair } from "../../../platform/node/client/client.ts";
 import { parseClusterId } from "../../../platform/node/drivers/cluster-id.ts";
 import { profileNamed } from "../../../platform/node/member/profile.ts";
+import { useQuickTime } from "../../quick-time.ts";
 import { CLUSTER_ID, HostCluster } from "../cli/host-cluster.ts";
 import { putWaiter } from "../entities/waiter.ts";
 
 const WAIT_MS = 60_000;
 
 describe("the keys of the overview", () => {
+	useQuickTime();
 	let cluster: HostCluster;
 	let client: BalsaClient;
 	const put = async (key: string, value: string) => assert.equal((await client.put(key, value, WAIT_MS)).reason, DONE);

@@ -8,6 +8,7 @@ import { ImageFlash } from "../../../platform/node/member/image.ts";
 import { BalsaMember, flashPath, type MemberOptions } from "../../../platform/node/member/member.ts";
 import { freePort } from "../../../scripts/harness/ports.ts";
 import { runCommand } from "../../host/cli/in-process.ts";
+import { useQuickTime } from "../../quick-time.ts";
 
 const CLUSTER_ID = "0ba15a0011223344";
 
@@ -22,6 +23,7 @@ function damage(path: string): void {
 }
 
 describe("a member on Node.js that may have forgotten a promise", () => {
+	useQuickTime();
 	const opened: BalsaMember[] = [];
 	const folder = mkdtempSync(join(tmpdir(), "balsa-amnesia-"));
 	after(() => {

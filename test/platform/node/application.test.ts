@@ -12,6 +12,7 @@ import { BalsaClient } from "../../../platform/node/client/client.ts";
 import { writeSecretFile } from "../../../platform/node/files/secret-file.ts";
 import { profileNamed } from "../../../platform/node/member/profile.ts";
 import { CLUSTER_ID, HostCluster } from "../../host/cli/host-cluster.ts";
+import { useQuickTime } from "../../quick-time.ts";
 
 const SECRET = { id: 1, bytes: new Uint8Array(32).fill(0xab) };
 const EVENTS = ["unhandledRejection", "SIGINT", "SIGTERM"];
@@ -21,6 +22,7 @@ async function until(holds: () => unknown): Promise<void> {
 }
 
 describe("an application on Node.js", () => {
+	useQuickTime();
 	const emitter: NodeJS.EventEmitter = process;
 	let hosts: HostCluster;
 	let cluster: Cluster;

@@ -13,6 +13,7 @@ import { cases } from "../../cases.ts";
 import { invoke, methodsOf, ODD, oddArguments, pathsOf, replaced, type Sample } from "../../core/client/odd.ts";
 import { callsOf, SAMPLES_FILE } from "../../core/store/command-samples.ts";
 import { HostCluster } from "../../host/cli/host-cluster.ts";
+import { useQuickTime } from "../../quick-time.ts";
 
 const timeoutMs = 60_000;
 const [key, value, from, to, member] = ["k", "v", "a", "z", 1];
@@ -88,6 +89,7 @@ function problemOf(outcome: unknown): string {
 }
 
 describe("the arguments of the host client", () => {
+	useQuickTime();
 	let cluster: HostCluster;
 	let client: BalsaClient;
 	let options: ClientOptions;

@@ -9,9 +9,11 @@ import {
 } from "../../../core/wire/client-messages.ts";
 import { BalsaClient } from "../../../platform/node/client/client.ts";
 import { CLUSTER_HIGH, CLUSTER_LOW, SILENT } from "../../core/client/fake-cluster.ts";
+import { useQuickTime } from "../../quick-time.ts";
 import { UdpCluster } from "./udp-cluster.ts";
 
 describe("host client", () => {
+	useQuickTime();
 	let udp: UdpCluster;
 	let client: BalsaClient;
 

@@ -10,11 +10,13 @@ import { Names, resolveAll } from "../../../platform/node/drivers/names.ts";
 import { BalsaMember } from "../../../platform/node/member/member.ts";
 import { CLUSTER_ID, HostCluster } from "../../host/cli/host-cluster.ts";
 import { runCommand } from "../../host/cli/in-process.ts";
+import { useQuickTime } from "../../quick-time.ts";
 
 const ID = { clusterHigh: 0x0ba15a00, clusterLow: 0x11223344 };
 const GONE = /NO_ADDRESS: the host name "m3.test" has no IPv4 address/;
 
 describe("host names of members", () => {
+	useQuickTime();
 	const addresses = new Map<string, string | Promise<string>>();
 	let questions = 0;
 	let warnings: string[];

@@ -6,10 +6,12 @@ import { PROFILE_L, PROFILE_M } from "../../../core/limits.ts";
 import { BalsaMember, flashPath } from "../../../platform/node/member/member.ts";
 import { freePort } from "../../../scripts/harness/ports.ts";
 import { runCommand } from "../../host/cli/in-process.ts";
+import { useQuickTime } from "../../quick-time.ts";
 
 const CLUSTER_ID = "0ba15a0011223344";
 
 describe("the profile of a member on Node.js", () => {
+	useQuickTime();
 	const opened: BalsaMember[] = [];
 	let folder = "";
 	let ports: readonly number[] = [];

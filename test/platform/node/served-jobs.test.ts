@@ -8,6 +8,7 @@ import { main } from "../../../host/cli/main.ts";
 import Cluster from "../../../host/exports/application.ts";
 import { profileNamed } from "../../../platform/node/member/profile.ts";
 import { HostCluster } from "../../host/cli/host-cluster.ts";
+import { useQuickTime } from "../../quick-time.ts";
 
 const EVENTS = ["unhandledRejection", "SIGINT", "SIGTERM"];
 const IMPORTS = `import Cluster from "balsa"; import { share } from "balsa/recipes"; import Digital from "pins/digital";
@@ -18,6 +19,7 @@ async function until(holds: () => unknown): Promise<void> {
 }
 
 describe("the jobs of members on Node.js", () => {
+	useQuickTime();
 	const emitter: NodeJS.EventEmitter = process;
 	let hosts: HostCluster;
 	let listeners: unknown[];

@@ -9,10 +9,12 @@ import { profileNamed } from "../../../platform/node/member/profile.ts";
 import { blocksOf } from "../../docs/references.ts";
 import { HostCluster } from "../../host/cli/host-cluster.ts";
 import { Tape } from "../../host/conformance/tape.ts";
+import { useQuickTime } from "../../quick-time.ts";
 
 const LIMIT = 23_881;
 
 describe("a large state machine", () => {
+	useQuickTime();
 	let cluster: HostCluster;
 	let warnings: string[];
 	let failure: unknown;

@@ -17,12 +17,14 @@ import type { RangeAnswer } from "../../../platform/node/client/answers.ts";
 import { BalsaClient } from "../../../platform/node/client/client.ts";
 import { withPrefix } from "../../../platform/node/client/data.ts";
 import { CLUSTER_HIGH, CLUSTER_LOW } from "../../core/client/fake-cluster.ts";
+import { useQuickTime } from "../../quick-time.ts";
 import { UdpCluster } from "./udp-cluster.ts";
 
 const text = (bytes: Uint8Array | undefined): string => Buffer.from(bytes ?? []).toString();
 const keysOf = ({ pairs }: RangeAnswer): string[] => pairs.map(({ key }) => text(key));
 
 describe("host client: the store", () => {
+	useQuickTime();
 	let udp: UdpCluster;
 	let client: BalsaClient;
 

@@ -4,6 +4,7 @@ import { COMPACTED, DONE } from "../../../core/reasons.ts";
 import { BalsaClient, type Revision, WatchFailure } from "../../../platform/node/client/client.ts";
 import { withPrefix } from "../../../platform/node/client/data.ts";
 import { CLUSTER_ID, HostCluster } from "../../host/cli/host-cluster.ts";
+import { useQuickTime } from "../../quick-time.ts";
 
 const text = (bytes: Uint8Array): string => Buffer.from(bytes).toString();
 
@@ -14,6 +15,7 @@ function textOf({ events, revision }: Revision): string {
 }
 
 describe("a watch of the host client", () => {
+	useQuickTime();
 	let cluster: HostCluster;
 	let client: BalsaClient;
 
