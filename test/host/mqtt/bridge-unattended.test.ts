@@ -9,7 +9,9 @@ import { PROGRAM_ENDED } from "../../../core/wire/records.ts";
 import { waitFor } from "../../../host/emulator/expect.ts";
 import type { BalsaClient } from "../../../platform/node/client/client.ts";
 import { Program } from "../../boards/program.ts";
+import { useQuickTime } from "../../quick-time.ts";
 import { CLUSTER_ID, HostCluster } from "../cli/host-cluster.ts";
+import { RunningCommand } from "../cli/running-command.ts";
 import { withProgram } from "../entities/failed-program.ts";
 import { deleteWithWaiters, putRecord, putWaiter } from "../entities/waiter.ts";
 import { HAS_MOSQUITTO, Mosquitto } from "./mosquitto.ts";
@@ -20,30 +22,31 @@ const IDS = [1, 2, 3];
 const PUMP = ["--entities", "examples/pump/entities.json"];
 
 (HAS_MOSQUITTO ? describe : describe.skip)("balsa mqtt, left alone,", () => {
+	useQuickTime();
 	let cluster: HostCluster;
 	let client: BalsaClient;
 	let broker: Mosquitto;
 	let relay: Relay;
-	const programs: Program[] = [];
+	const programs: RunningCommand[] = [];
 
-	function start(url = broker.url, ...more: string[]): Program {
+	function wordsFor(url: string): string[] {
 		const members = IDS.map((id) => `${id}=${cluster.address(id)}`).join();
-		const words = ["mqtt", url, "--cluster", members, "--cluster-id", CLUSTER_ID, "--prefix", "", ...more];
-		programs.unshift(new Program(process.execPath, ["host/cli/balsa.mjs", ...words]));
+		return ["mqtt", url, "--cluster", members, "--cluster-id", CLUSTER_ID, "--prefix", ""];
+	}
+
+	function start(url = broker.url, ...more: string[]): RunningCommand {
+		programs.unshift(new RunningCommand([...wordsFor(url), ...more]));
 		return programs[0];
 	}
 
-	async function serving(url = broker.url, ...more: string[]): Promise<Program> {
+	async function serving(url = broker.url, ...more: string[]): Promise<RunningCommand> {
 		const bridge = start(url, ...more);
 		await bridge.until(/^connected/m);
 		await see("balsa/cluster", "online");
 		return bridge;
 	}
 
-	async function kill(program: Program): Promise<void> {
-		program.child.kill("SIGKILL");
-		await program.ended();
-	}
+	const kill = (program: RunningCommand) => program.end("SIGKILL");
 
 	async function seeAll(filter: string, wanted: Record<string, string>): Promise<void> {
 		const ask = () => broker.retained(filter);
@@ -97,20 +100,35 @@ const PUMP = ["--entities", "examples/pump/entities.json"];
 		await see("balsa/status", "online");
 	});
 
-	for (const what of ["the bridge", "the network"])
-		it(`drops a command that was sent while ${what} stood still`, async () => {
-			const bridge = await serving(relay.url, "--timeout", "2000");
-			if (what === "the bridge") bridge.child.kill("SIGSTOP");
-			else relay.pause();
-			await broker.publish("balsa/set/pump/mode", "late");
-			await sleep(3100);
-			bridge.child.kill("SIGCONT");
-			relay.resume();
-			await bridge.until(/set\/pump\/mode: the change may be \d+ s old/);
-			const sendNext = () => broker.publish("balsa/set/pump/next", "1").then(() => count("balsa/state/pump/next"));
-			await waitFor("a later command", WAIT_MS, sendNext, Boolean);
-			assert.equal((await client.get("pump/mode", WAIT_MS)).version, 1);
-		});
+	/** @param stand makes the bridge miss what the broker sends, until `resume` */
+	async function dropsLateCommand(bridge: Program | RunningCommand, stand: () => void, resume: () => void) {
+		await bridge.until(/^connected/m);
+		await see("balsa/cluster", "online");
+		stand();
+		await broker.publish("balsa/set/pump/mode", "late");
+		await sleep(3100);
+		resume();
+		await bridge.until(/set\/pump\/mode: the change may be \d+ s old/);
+		const sendNext = () => broker.publish("balsa/set/pump/next", "1").then(() => count("balsa/state/pump/next"));
+		await waitFor("a later command", WAIT_MS, sendNext, Boolean);
+		assert.equal((await client.get("pump/mode", WAIT_MS)).version, 1);
+	}
+
+	it("drops a command that was sent while the network stood still", () =>
+		dropsLateCommand(
+			start(relay.url, "--timeout", "2000"),
+			() => relay.pause(),
+			() => relay.resume(),
+		));
+
+	it("drops a command that was sent while its process stood still", async () => {
+		// A broker that knows the cluster spares the bridge its search for a rival.
+		await broker.publish("balsa/cluster-id", CLUSTER_ID, true);
+		const bridge = new Program(process.execPath, ["host/cli/balsa.mjs", ...wordsFor(broker.url), "--timeout", "2000"]);
+		const signal = (name: NodeJS.Signals) => () => bridge.child.kill(name);
+		await dropsLateCommand(bridge, signal("SIGSTOP"), signal("SIGCONT")).finally(signal("SIGKILL"));
+		await bridge.ended();
+	});
 
 	it("ends a flood of commands at the newest value, and keeps a pulse on another key", async () => {
 		await serving();

@@ -1,4 +1,4 @@
-/** `balsa mqtt` as a process, between Mosquitto and three members that have a key. */
+/** `balsa mqtt` between Mosquitto and three members that have a key. */
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
@@ -10,9 +10,10 @@ import { ROOT, VERSION } from "../../../host/paths.ts";
 import { BalsaClient, type Data } from "../../../platform/node/client/client.ts";
 import { parseClusterId } from "../../../platform/node/drivers/cluster-id.ts";
 import { blocksOf } from "../../boards/blocks.ts";
-import { Program } from "../../boards/program.ts";
 import { commandsIn } from "../../docs/commands.ts";
+import { useQuickTime } from "../../quick-time.ts";
 import { CLUSTER_ID, HostCluster } from "../cli/host-cluster.ts";
+import { RunningCommand } from "../cli/running-command.ts";
 import { report } from "../entities/failed-program.ts";
 import { deleteWithWaiters, putWaiter } from "../entities/waiter.ts";
 import { HAS_MOSQUITTO, Mosquitto, passwordFile } from "./mosquitto.ts";
@@ -25,19 +26,20 @@ const NO_PROBLEM = '{"first":"No problem","problems":[]}';
 const [, ENTITIES] = /```json\n(.*?)```/s.exec(readFileSync(join(ROOT, "docs/page.md"), "utf8")) ?? [];
 
 (HAS_MOSQUITTO ? describe : describe.skip)("balsa mqtt", () => {
+	useQuickTime();
 	let cluster: HostCluster;
 	let client: BalsaClient;
 	let broker: Mosquitto;
-	let bridge: Program;
-	const programs: Program[] = [];
+	let bridge: RunningCommand;
+	const programs: RunningCommand[] = [];
 	const brokers: Mosquitto[] = [];
 	const file = (name: string) => join(cluster.folder, name);
 
 	/** Names only two members, so that it must find the third. Later options replace earlier ones. */
-	function start(url: string, ...more: string[]): Program {
+	function start(url: string, ...more: string[]): RunningCommand {
 		const members = [1, 2].map((id) => `${id}=${cluster.address(id)}`).join();
 		const words = ["--cluster", members, "--cluster-id", CLUSTER_ID, "--secret-file", file("key"), ...more];
-		programs.unshift(new Program(process.execPath, ["host/cli/balsa.mjs", "mqtt", url, ...words]));
+		programs.unshift(new RunningCommand(["mqtt", url, ...words]));
 		return programs[0];
 	}
 
@@ -57,10 +59,7 @@ const [, ENTITIES] = /```json\n(.*?)```/s.exec(readFileSync(join(ROOT, "docs/pag
 		assert.equal(code, 0, error);
 	}
 
-	async function kill(program: Program, signal: NodeJS.Signals = "SIGKILL"): Promise<number | string> {
-		program.child.kill(signal);
-		return program.ended();
-	}
+	const kill = (program: RunningCommand) => program.end("SIGKILL");
 
 	async function put(key: Data, value: Data, lease = 0): Promise<void> {
 		assert.equal((await client.put(key, value, WAIT_MS, lease)).reason, DONE);
@@ -85,7 +84,7 @@ const [, ENTITIES] = /```json\n(.*?)```/s.exec(readFileSync(join(ROOT, "docs/pag
 		assert.match(by.output.slice(length), why);
 	}
 
-	async function isRefused(program: Program, owner: string): Promise<void> {
+	async function isRefused(program: RunningCommand, owner: string): Promise<void> {
 		await program.until(/^connected|another bridge|TOPIC_TAKEN.*\n/m);
 		assert.match(program.output, RegExp(`TOPIC_TAKEN: .*${owner}.*--topic`));
 		assert.equal(await program.ended(), 1);
@@ -114,7 +113,7 @@ const [, ENTITIES] = /```json\n(.*?)```/s.exec(readFileSync(join(ROOT, "docs/pag
 	});
 	beforeEach(reset);
 	after(async () => {
-		await Promise.all([...programs.map((program) => kill(program)), ...brokers.map((each) => each.kill())]);
+		await Promise.all([...programs.map(kill), ...brokers.map((each) => each.kill())]);
 		client.destroy();
 		cluster.stop();
 	});
@@ -131,11 +130,13 @@ const [, ENTITIES] = /```json\n(.*?)```/s.exec(readFileSync(join(ROOT, "docs/pag
 	it("works with the manual's commands for Mosquitto's clients", async () => {
 		const [, subscribe, publish] = blocksOf("docs/mqtt.md")("mosquitto_sub");
 		const subscriber = broker.type(subscribe);
-		programs.push(subscriber);
-		assert.equal(await broker.type(publish).ended(), 0);
-		await subscriber.until(/^balsa\/state\/pump\/mode off$/m);
+		try {
+			assert.equal(await broker.type(publish).ended(), 0);
+			await subscriber.until(/^balsa\/state\/pump\/mode off$/m);
+		} finally {
+			subscriber.child.kill("SIGKILL");
+		}
 		assert.equal(await get("pump/mode"), "off");
-		await kill(subscriber);
 	});
 
 	it("gives each key a topic of its own, whatever its bytes", async () => {
@@ -296,7 +297,7 @@ const [, ENTITIES] = /```json\n(.*?)```/s.exec(readFileSync(join(ROOT, "docs/pag
 		await seeOne("house/cluster", "online");
 		await isRefused(startBarn(), CLUSTER_ID);
 		assert.doesNotMatch(house.output, /NO_BROKER/);
-		await kill(house, "SIGTERM");
+		await house.end("SIGTERM");
 		await isRefused(startBarn(), CLUSTER_ID);
 		await see("house/state/", { "pump/mode": "auto" });
 
@@ -433,7 +434,7 @@ const [, ENTITIES] = /```json\n(.*?)```/s.exec(readFileSync(join(ROOT, "docs/pag
 		await broker.publish("a/reader/set/pump/mode", "off");
 		await see("guest/state/", { "pump/mode": "auto" });
 		await refuse("guest/set/pump/mode", "off", /FORBIDDEN/, guest);
-		assert.deepEqual([await kill(guest, "SIGTERM"), await kill(reader, "SIGINT")], [0, 0]);
+		assert.deepEqual([await guest.end("SIGTERM"), await reader.end("SIGINT")], [0, 0]);
 		assert.deepEqual(await broker.retained("guest/status"), { "guest/status": "offline" });
 		assert.deepEqual(await broker.retained("homeassistant/+/balsa-guest/#"), {});
 		assert.equal(await get("pump/mode"), "auto");

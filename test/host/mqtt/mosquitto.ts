@@ -61,10 +61,13 @@ export class Mosquitto {
 		this.#program = program;
 		await program.until(() => / running\n/.test(program.output) || program.child.exitCode !== null);
 		if (program.child.exitCode !== null) throw new Error(program.output);
+		// It answers at once, so quick time need not wait for it.
+		program.child.unref();
 	}
 
 	async kill(): Promise<void> {
 		for (const client of this.#clients.splice(0)) client.end(true);
+		this.#program?.child.ref();
 		this.#program?.child.kill("SIGKILL");
 		await this.#program?.ended();
 	}
