@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Etcd3 } from "etcd3";
-import { describeEtcdctl } from "../host/gateway/etcdctl.ts";
+import { describeEtcdctl } from "./etcdctl.ts";
 import { Both } from "./both.ts";
 
 /** Does what the examples of the package do. @returns what they find */

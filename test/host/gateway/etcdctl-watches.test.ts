@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { describeEtcdctl } from "../host/gateway/etcdctl.ts";
-import { Running } from "../host/gateway/running.ts";
+import { describeEtcdctl } from "./etcdctl.ts";
+import { Running } from "./running.ts";
 import { Both } from "./both.ts";
 
 describeEtcdctl("etcdctl watch prints the same for the gateway as for etcd", () => {

@@ -1,10 +1,10 @@
 /** Five boards behind a gateway, and a real etcd, at the same revision, for tests that compare them. */
 
-import type { Gateway } from "../../host/gateway/gateway.ts";
-import { Boards } from "../../scripts/harness/boards/boards.ts";
-import { openGateway } from "../../scripts/harness/boards/gateway.ts";
-import { EtcdProgram } from "../../scripts/harness/etcd-program.ts";
-import { ETCD, etcdctl } from "../host/gateway/etcdctl.ts";
+import type { Gateway } from "../../../host/gateway/gateway.ts";
+import { Boards } from "../../../scripts/harness/boards/boards.ts";
+import { openGateway } from "../../../scripts/harness/boards/gateway.ts";
+import { EtcdProgram } from "../../../scripts/harness/etcd-program.ts";
+import { ETCD, etcdctl } from "./etcdctl.ts";
 
 export class Both {
 	readonly #boards: Boards;

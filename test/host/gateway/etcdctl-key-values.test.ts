@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { describeEtcdctl, etcdctl } from "../host/gateway/etcdctl.ts";
+import { describeEtcdctl, etcdctl } from "./etcdctl.ts";
 import { Both } from "./both.ts";
 
 /** Words of etcdctl, and its input after a "|". LEASE is the lease that was granted last. */
