@@ -1,34 +1,27 @@
-/** Five boards behind a gateway, and a real etcd, at the same revision, for tests that compare them. */
-
-import type { Gateway } from "../../../host/gateway/gateway.ts";
-import { Boards } from "../../../scripts/harness/boards/boards.ts";
-import { openGateway } from "../../../scripts/harness/boards/gateway.ts";
+/** Three members behind a gateway, and a real etcd, at the same revision, for tests that compare them. */
 import { EtcdProgram } from "../../../scripts/harness/etcd-program.ts";
 import { ETCD, etcdctl } from "./etcdctl.ts";
+import { ServedCluster } from "./served-cluster.ts";
 
 export class Both {
-	readonly #boards: Boards;
-	readonly #gateway: Gateway;
-	readonly etcd: EtcdProgram;
+	readonly #served: ServedCluster;
+	readonly #etcd: EtcdProgram;
 	/** HOST:PORT of each. */
 	readonly gatewayAddress: string;
 	readonly etcdAddress: string;
 
-	private constructor(boards: Boards, gateway: Gateway, etcd: EtcdProgram) {
-		this.#boards = boards;
-		this.#gateway = gateway;
-		this.etcd = etcd;
-		this.gatewayAddress = `127.0.0.1:${gateway.port}`;
+	private constructor(served: ServedCluster, port: number, etcd: EtcdProgram) {
+		this.#served = served;
+		this.#etcd = etcd;
+		this.gatewayAddress = `127.0.0.1:${port}`;
 		this.etcdAddress = etcd.address;
 	}
 
 	static async start(): Promise<Both> {
-		const etcd = await EtcdProgram.start(ETCD as string);
-		const boards = await Boards.start("both");
-		await boards.leader();
-		const both = new Both(boards, await openGateway(boards), etcd);
+		const [etcd, served] = await Promise.all([EtcdProgram.start(ETCD as string), ServedCluster.start()]);
+		const both = new Both(served, (await served.open()).port, etcd);
 		// An empty etcd has revision 1, and an empty Balsa 0. Now both have 3.
-		await boards.client.put("first", "1");
+		await served.cluster.balsa("put", "first", "1");
 		await both.ask("put", "first", "2");
 		await both.ask("del", "first");
 		return both;
@@ -40,8 +33,6 @@ export class Both {
 	}
 
 	async stop(): Promise<void> {
-		await this.#gateway.close();
-		await this.#boards.remove();
-		await this.etcd.end();
+		await Promise.all([this.#served.stop(), this.#etcd.end()]);
 	}
 }

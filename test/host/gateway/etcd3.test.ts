@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Etcd3 } from "etcd3";
-import { describeEtcdctl } from "./etcdctl.ts";
 import { Both } from "./both.ts";
+import { describeEtcdctl } from "./etcdctl.ts";
 
 /** Does what the examples of the package do. @returns what they find */
 async function examples(address: string): Promise<object> {

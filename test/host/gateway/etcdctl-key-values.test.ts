@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { describeEtcdctl, etcdctl } from "./etcdctl.ts";
 import { Both } from "./both.ts";
+import { describeEtcdctl, etcdctl } from "./etcdctl.ts";
 
 /** Words of etcdctl, and its input after a "|". LEASE is the lease that was granted last. */
 const KEYS = [

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
+import { Both } from "./both.ts";
 import { describeEtcdctl } from "./etcdctl.ts";
 import { Running } from "./running.ts";
-import { Both } from "./both.ts";
 
 describeEtcdctl("etcdctl prints the same for the gateway as for etcd", () => {
 	let both: Both;
