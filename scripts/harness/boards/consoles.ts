@@ -6,7 +6,7 @@ const LEADS = /^leads term (\d+) /;
 const INSTALLED = /^installed a snapshot /;
 // This one comes from platform/qemu/board/flash.c.
 const TORN = /^the power fails in the middle of a program/;
-const CRASH = /^(engine|watchdog|uncaught exception): /;
+const CRASH = /^(engine|fault|watchdog|uncaught exception): /;
 
 export class Consoles {
 	/** By member: the last line of its console, or of the launcher about it. */
@@ -15,7 +15,7 @@ export class Consoles {
 	elections = 0;
 	snapshotsInstalled = 0;
 	tornPrograms = 0;
-	/** Boards that ran out of memory, got stuck or threw. They restart by themselves, so nothing else shows it. */
+	/** Boards that ran out of memory, faulted, got stuck or threw. They restart by themselves, so nothing else shows it. */
 	readonly crashes: string[] = [];
 	readonly #leaders = new Map<number, number>();
 	#twoLeaders = "";
