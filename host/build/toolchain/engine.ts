@@ -1,7 +1,8 @@
 /** Lists what is compiled for the board, for the host and for the bytecode compiler, and with which options. */
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { BUILD, LWIP, MBEDTLS, NATIVE, QEMU, ROOT, XS } from "../../paths.ts";
 import type { EngineMemory } from "./memory.ts";
+import { engineFile } from "./mended.ts";
 import { compileObjects, type Source } from "./objects.ts";
 import type { Processor } from "./processors.ts";
 
@@ -68,15 +69,11 @@ const cryptoSources = (natives: readonly string[], flags: readonly string[]): So
 		: [];
 
 const engineSources = (flags: readonly string[]): Source[] => [
-	...vendorSources(
-		ENGINE_FILES.map((name) => join(XS, "sources", `${name}.c`)),
-		flags,
-	),
-	...vendorSources(
-		Object.keys(ENGINE_WRAPPERS).map((name) => join(QEMU, "engine", `${name}.c`)),
-		flags,
-		[QEMU, ...Object.values(ENGINE_WRAPPERS).map((name) => join(XS, "sources", `${name}.c`))],
-	),
+	...vendorSources(ENGINE_FILES.map(engineFile), flags),
+	...Object.entries(ENGINE_WRAPPERS).flatMap(([wrapper, name]) => {
+		const file = engineFile(name);
+		return vendorSources([join(QEMU, "engine", `${wrapper}.c`)], [...flags, "-iquote", dirname(file)], [QEMU, file]);
+	}),
 ];
 
 const engineOwn = ENGINE_OWN.map((name) => join(QEMU, "engine", `${name}.c`));
@@ -170,10 +167,7 @@ export function bytecodeCompilerObjects(report: Report): Promise<string[]> {
 		compiler: HOST_COMPILER,
 		report,
 		sources: [
-			...vendorSources(
-				BYTECODE_COMPILER_FILES.map((name) => join(XS, "sources", `${name}.c`)),
-				flags,
-			),
+			...vendorSources(BYTECODE_COMPILER_FILES.map(engineFile), flags),
 			...ownSources([join(QEMU, "compiler/compiler.c")], flags),
 		],
 	});

@@ -61,7 +61,8 @@ void engineCaptureStack(txMachine* the, txSlot* internal, txSlot* first)
 		txSlot* key = name != XS_NO_ID ? fxGetKey(the, name) : C_NULL;
 		slot = slot->next = fxNewSlot(the);
 		slot->flag = XS_GET_ONLY;
-		slot->kind = key && key->kind == XS_KEY_KIND ? XS_KEY_KIND : XS_KEY_X_KIND;
+		/* The key of a symbol is a plain string, which may be a chunk too. */
+		slot->kind = key && (key->kind == XS_KEY_KIND || key->kind == XS_STRING_KIND) ? XS_KEY_KIND : XS_KEY_X_KIND;
 		slot->value.key.string = key ? key->value.key.string : C_NULL;
 		slot->ID = line ? (txID)(imageFirstName + imageNameCount + line->file) : XS_NO_ID;
 		slot->value.key.sum = line ? line->line : 0;
