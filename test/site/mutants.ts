@@ -1,11 +1,5 @@
 /** For each promise in turn, a mistake in the firmware that only its check notices, and a seed that shows it. */
-import { cpSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { ROOT } from "../../host/paths.ts";
-import { applyEdits } from "../../scripts/verify/mutants/edit.ts";
 import type { Edit } from "../../scripts/verify/mutants/mutant.ts";
-import { readSources } from "../../scripts/verify/mutants/sources.ts";
 import type { Defect } from "./defects.ts";
 import type { Plan } from "./plan.ts";
 import { lasting, type Spell } from "./spells.ts";
@@ -48,7 +42,7 @@ export const MUTANTS: readonly { readonly name: string; readonly seed: number; r
 	{
 		name: "each change from the page comes too late",
 		seed: 3,
-		edit: { in: "page/CHANGE_MS", find: "12_000", replace: "12" },
+		edit: { in: "Overview.leftMs", find: "Number(seen) + CHANGE_MS", replace: "Number(seen) + 12" },
 	},
 	{
 		name: "a worker does its work twice",
@@ -190,7 +184,11 @@ export const NIGHT_MUTANTS: readonly {
 	{
 		name: "the fault of the last fit board is a mere warning",
 		promise: 4,
-		edit: { in: "Fitness.problem", find: "const { hasStandby } = place;", replace: "const hasStandby = true;" },
+		edit: {
+			in: "Fitness.problem",
+			find: "this.job",
+			replace: "{ place: { name: this.job.place.name, hasStandby: true } }",
+		},
 		night: { seconds: 90, spells: defective("dead sensor", 1, 2, 3) },
 		site: WATCHED,
 	},
@@ -250,7 +248,7 @@ export const NIGHT_MUTANTS: readonly {
 	},
 ];
 
-/** Mistakes that the episodes of the sweep are there to find, each with the seed of a night that shows it. */
+/** Mistakes that the episodes of the sweep are there to find, each with the seed of a site that shows it. */
 export const EPISODE_MUTANTS = [
 	{
 		name: "all alarms share one limit",
@@ -282,6 +280,16 @@ export const EPISODE_MUTANTS = [
 			in: "Entry.close",
 			find: "this.state = UNCERTAIN",
 			replace: "this.state = this.state === SEEN ? SEEN : UNCERTAIN",
+		},
+	},
+	{
+		name: "a restart forgets a fault",
+		promise: 26,
+		seed: 55,
+		edit: {
+			in: "SavedFaults.write",
+			find: "writeFaults(runtime.host, this.all, this.isTentative)",
+			replace: "writeFaults(runtime.host, [], this.isTentative)",
 		},
 	},
 ] as const;
@@ -345,23 +353,3 @@ export const MACHINE_MUTANTS: readonly {
 		site: { ...MIXER, freeKeys: 0 },
 	},
 ];
-
-export const FORGOTTEN_FAULT: Edit = {
-	in: "SavedFaults.write",
-	find: "writeFaults(runtime.host, this.all, this.isTentative)",
-	replace: "writeFaults(runtime.host, [], this.isTentative)",
-};
-
-/** @param use gets the root of a copy of the firmware's sources that has the mistake */
-export async function withMutant(edit: Edit, use: (sources: string) => Promise<void>): Promise<void> {
-	const root = mkdtempSync(join(tmpdir(), "balsa-mutant-"));
-	try {
-		for (const path of ["core", "application", "firmware", "platform", "package.json", "tsconfig.json"])
-			cpSync(join(ROOT, path), join(root, path), { recursive: true });
-		for (const [path, text] of applyEdits([edit], readSources("core", "application", "firmware")))
-			writeFileSync(join(root, path), text);
-		await use(root);
-	} finally {
-		rmSync(root, { recursive: true });
-	}
-}

@@ -3,17 +3,10 @@ import assert from "node:assert/strict";
 import { SIMULATED_BOARDS } from "../../scripts/verify/source-hash.ts";
 import { trySeeds } from "../cases.ts";
 import { AIMS, machineSite, scriptedNight } from "./aims.ts";
-import {
-	EPISODE_MUTANTS,
-	FORGOTTEN_FAULT,
-	MACHINE_MUTANTS,
-	MUTANTS,
-	NIGHT_MUTANTS,
-	OPERATED_MUTANTS,
-	withMutant,
-} from "./mutants.ts";
+import { EPISODE_MUTANTS, MACHINE_MUTANTS, MUTANTS, NIGHT_MUTANTS, OPERATED_MUTANTS } from "./mutants.ts";
 import { BUSY_PATIENCE_MS, FLOOD_POSTS, PATIENCE_MS } from "./owner.ts";
 import { drawLife, drawPlan, type Plan } from "./plan.ts";
+import { PlantedFirmware } from "./planted.ts";
 import { remove } from "./procedures.ts";
 import { type RunOptions, runSite } from "./run.ts";
 import type { Spell } from "./spells.ts";
@@ -36,56 +29,45 @@ function operated(...faults: Plan["faults"]): Plan {
 	return siteOf(129, faults, { age: undefined });
 }
 
-describe("the simulator of whole sites", function () {
-	this.timeout(600_000);
+describe("the promises of a site", () => {
+	const AIMED = [
+		...NIGHT_MUTANTS.map((one) => ({ ...one, where: "in a night", plan: scriptedNight(one.night, one.site) })),
+		...EPISODE_MUTANTS.map((one) => ({ ...one, where: "in a site of the sweep", plan: drawLife(one.seed) })),
+		...MACHINE_MUTANTS.map((one) => ({ ...one, where: "at a machine", plan: machineSite(one.site) })),
+	];
+	let firmware: PlantedFirmware;
+
+	before(() => (firmware = new PlantedFirmware([...MUTANTS, ...OPERATED_MUTANTS, ...AIMED].map(({ edit }) => edit))));
+	after(() => firmware.remove());
+
+	it("hold while no mistake is switched on", async () => {
+		for (const seed of new Set(MUTANTS.map((one) => one.seed))) {
+			const { failure } = await firmware.run(undefined, drawPlan(seed));
+			assert.ok(!failure, failure?.report);
+		}
+	});
 
 	for (const [at, { edit, name, seed }] of MUTANTS.entries())
-		it(`notices only by promise ${at + 1} that ${name}`, () =>
-			withMutant(edit, async (sources) => {
-				const plan = drawPlan(seed);
-				const { failure } = await runSite(plan, { sources });
-				assert.match(
-					`${failure?.report}`,
-					new RegExp(`^seed ${seed}: promise ${at + 1} .*\n.*\nThe site: {.*}\n.* s: `),
-				);
-				assert.deepEqual(failure?.promises, [at + 1], failure?.report);
-				await pass(plan);
-			}));
+		it(`notice only by promise ${at + 1} that ${name}`, async () => {
+			const { failure } = await firmware.run(edit, drawPlan(seed));
+			assert.match(`${failure?.report}`, new RegExp(`^seed ${seed}: promise ${at + 1} .*\n.*\nThe site: {.*}\n.* s: `));
+			assert.deepEqual(failure?.promises, [at + 1], failure?.report);
+		});
 
 	for (const { edit, name, procedure, promise } of OPERATED_MUTANTS)
-		it(`notices after a ${procedure} that ${name}`, () =>
-			withMutant(edit, async (sources) => {
-				const { failure } = await runSite(operated(procedure), { sources, endsAt: promise });
-				assert.equal(failure?.promises[0], promise, failure?.report);
-			}));
+		it(`notice after a ${procedure} that ${name}`, async () => {
+			const { failure } = await firmware.run(edit, operated(procedure), { endsAt: promise });
+			assert.equal(failure?.promises[0], promise, failure?.report);
+		});
 
-	for (const { edit, name, night, promise, site } of NIGHT_MUTANTS)
-		it(`notices in a night that ${name}`, () =>
-			withMutant(edit, async (sources) => {
-				const { failure } = await runSite(scriptedNight(night, site), { sources, endsAt: promise });
-				assert.ok(failure?.promises.includes(promise), failure?.report);
-			}));
+	for (const { edit, name, plan, promise, where } of AIMED)
+		it(`notice ${where} that ${name}`, async () => {
+			const { failure } = await firmware.run(edit, plan, { endsAt: promise });
+			assert.ok(failure?.promises.includes(promise), failure?.report);
+		});
+});
 
-	for (const { edit, name, promise, seed } of EPISODE_MUTANTS)
-		it(`notices in a night of the sweep that ${name}`, () =>
-			withMutant(edit, async (sources) => {
-				const { failure } = await runSite(drawLife(seed), { sources, endsAt: promise });
-				assert.ok(failure?.promises.includes(promise), failure?.report);
-			}));
-
-	for (const { edit, name, promise, site } of MACHINE_MUTANTS)
-		it(`notices at a machine that ${name}`, () =>
-			withMutant(edit, async (sources) => {
-				const { failure } = await runSite(machineSite(site), { sources, endsAt: promise });
-				assert.ok(failure?.promises.includes(promise), failure?.report);
-			}));
-
-	it("notices in a site of the sweep that a restart forgets a fault", () =>
-		withMutant(FORGOTTEN_FAULT, async (sources) => {
-			const { failure } = await runSite(drawLife(55), { sources, endsAt: 26 });
-			assert.ok(failure?.promises.includes(26), failure?.report);
-		}));
-
+describe("the simulator of whole sites", () => {
 	it("keeps a latch if the image under which it began returns after the last release, and is refused (needs git)", () =>
 		pass(siteOf(1085, ["lockouts"])));
 
