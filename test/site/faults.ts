@@ -13,7 +13,7 @@ import { PINS, STEP_MS, type World } from "./world.ts";
 export type SiteFault = (stage: Stage, dice: Dice, world: World) => Promise<void>;
 
 /** @returns the board that has last said that it leads the cluster */
-export function raftLeaderOf({ all }: Boards): Board {
+function raftLeaderOf({ all }: Boards): Board {
 	const termOf = ({ lines }: Board) =>
 		Number(
 			lines

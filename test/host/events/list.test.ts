@@ -7,7 +7,7 @@ import { eventsIn, withPowerCuts } from "../../../host/entities/events.ts";
 import type { Board } from "../../../host/testing/board.ts";
 import { Random } from "../../../sim/random.ts";
 import { MINUTE_MS, start } from "../testing/alert-site.ts";
-import type { Kit } from "../testing/problem-site.ts";
+import type { Kit } from "../testing/any-program.ts";
 
 const BOOTS = [1, 2, 3].map((id) => `Board ${id} started when its power came on`);
 

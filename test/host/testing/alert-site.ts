@@ -2,12 +2,11 @@
 import { NO_STATUS, type Post } from "../../../application/alerts/post.ts";
 import { SENDERS } from "../../../application/alerts/records.ts";
 import type { State } from "../../../application/page/protocol.ts";
-import type { AlertOptions, sendAlerts } from "../../../host/exports/alerts.ts";
-import type { servePage } from "../../../host/exports/page.ts";
+import type { AlertOptions } from "../../../host/exports/alerts.ts";
 import type { Board } from "../../../host/testing/board.ts";
-import type { BoardsOptions } from "../../../host/testing/boards.ts";
 import { askPage, tokensFor } from "../../../host/testing/page.ts";
-import { type Kit, ProblemSite } from "./problem-site.ts";
+import type { Kit, Options } from "./any-program.ts";
+import { ProblemSite } from "./problem-site.ts";
 
 export const MINUTE_MS = 60_000;
 
@@ -23,7 +22,7 @@ interface Program {
 }
 
 export async function start(
-	options: Partial<BoardsOptions> = {},
+	options: Options = {},
 	{ alerts, entities, more, mute = [], ofSite = false }: Program = {},
 ) {
 	/** By board: its alarms, which the program raises again after each boot. */
@@ -34,20 +33,15 @@ export async function start(
 	const server = { answer: (_: Post, _from: number): number => 200 };
 	const main = (kit: Kit, board: Board) => {
 		const { id } = board;
-		const extras = kit as Kit & { sendAlerts: typeof sendAlerts; servePage: typeof servePage };
-		if (entities) extras.servePage(kit.cluster, "pump", entities);
-		if (!mute.includes(id)) extras.sendAlerts(kit.cluster, alerts);
+		if (entities) kit.servePage(kit.cluster, "pump", entities);
+		if (!mute.includes(id)) kit.sendAlerts(kit.cluster, alerts);
 		kit.Timer.repeat(() => {
 			for (const [name, text] of Object.entries(alarms.get(id) ?? {}))
 				kit.alarm(kit.cluster, name, text, { site: ofSite });
 		}, 1000);
 		more?.(kit, board);
 	};
-	const program = new URL("./alerts.program.js", import.meta.url);
-	const site = await ProblemSite.start(
-		{ program, key: entities !== undefined, ...options },
-		(one) => (one.main = main),
-	);
+	const site = await ProblemSite.start({ key: entities !== undefined, ...options }, (one) => (one.main = main));
 	const { boards } = site;
 	for (const { chip, id } of boards.all)
 		chip.server.answer = (post, url) => {

@@ -3,12 +3,11 @@ import assert from "node:assert/strict";
 import { NO_STATUS } from "../../../application/alerts/post.ts";
 import { POSTED, SENDERS, sealUrl, TRIAL, URLS } from "../../../application/alerts/records.ts";
 import { clusterKeysOf } from "../../../application/member/roster.ts";
-import type { sendAlerts } from "../../../host/exports/alerts.ts";
 import type { Board } from "../../../host/testing/board.ts";
 import { NODE_CIPHER } from "../../../platform/node/drivers/cipher.ts";
 import { Random } from "../../../sim/random.ts";
 import { MINUTE_MS, start } from "./alert-site.ts";
-import type { Kit } from "./problem-site.ts";
+import type { Kit } from "./any-program.ts";
 
 const SEEDS = Number(process.env["BALSA_ALERT_SEEDS"] ?? 3);
 const FIRST_SEED = Number(process.env["BALSA_SEED"] ?? 1);
@@ -248,7 +247,7 @@ describe("sendAlerts", () => {
 
 	it("refuses a second call", async () => {
 		const { boards, site } = await start({ boards: 1 });
-		const again = (kit: Kit) => (kit as Kit & { sendAlerts: typeof sendAlerts }).sendAlerts(kit.cluster);
+		const again = (kit: Kit) => kit.sendAlerts(kit.cluster);
 		await assert.rejects(site.on(boards.all[0], again), /sends alerts already/);
 	});
 

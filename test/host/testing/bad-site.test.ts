@@ -1,26 +1,18 @@
 /** The job keeps running, and the healthy boards keep writing, while other boards are sick but not dead. */
 import assert from "node:assert/strict";
-import type { Cluster } from "../../../application/cluster.ts";
-import type { Queue } from "../../../application/recipes/all.ts";
 import type { Board } from "../../../host/testing/board.ts";
-import { Boards, type BoardsOptions } from "../../../host/testing/boards.ts";
-import { libraryOf } from "../../../host/testing/library.ts";
-import { raftLeaderOf } from "../../site/faults.ts";
+import type { Boards } from "../../../host/testing/boards.ts";
+import { type Imports, leaderOf, type Options, startBare } from "./any-program.ts";
 
 const PIN = 4;
 const MINUTE = 60_000;
-const program = new URL("./any.program.js", import.meta.url);
 
-interface Parts {
-	Cluster: new (options?: object) => Cluster;
-	Timer: { set(callback: () => void, ms: number): void; repeat(callback: () => void, ms: number): void };
-	pump: { write(level: number): void };
-}
-type Behaviour = (parts: Parts, board: Board) => unknown;
+type Behaviour = (parts: Imports & { pump: { write(level: number): void } }, board: Board) => unknown;
 
-function start(behave: Behaviour, options: Partial<BoardsOptions> = {}): Promise<Boards> {
-	const modules = { behaviour: (board: Board) => (parts: Parts) => behave(parts, board) };
-	return Boards.start({ program, key: false, modules, rule: (boards) => boards.high(PIN).length <= 1, ...options });
+function start(behave: Behaviour, options: Options = {}): Promise<Boards> {
+	const main = (imports: Imports, board: Board) =>
+		void behave({ ...imports, pump: { write: (level) => imports.Digital.write(PIN, level) } }, board);
+	return startBare(main, { rule: (boards) => boards.high(PIN).length <= 1, ...options });
 }
 
 function pumping(options: object = {}): Behaviour {
@@ -31,7 +23,7 @@ function pumping(options: object = {}): Behaviour {
 const hasPump = (boards: Boards) => boards.high(PIN).length === 1;
 const idle: Behaviour = ({ Cluster }) => new Cluster();
 
-async function settled(behave: Behaviour, options: Partial<BoardsOptions> = {}): Promise<Boards> {
+async function settled(behave: Behaviour, options: Options = {}): Promise<Boards> {
 	const boards = await start(behave, options);
 	await boards.advance(5000);
 	return boards;
@@ -158,8 +150,8 @@ describe("a crash in the turn in which a loop wakes up", () => {
 
 describe("a restart from the console", () => {
 	it("keeps the promises of the old boot away from the new one", async () => {
-		const boards = await settled(({ Cluster }) => {
-			const queue = new (libraryOf("A")["Queue"] as typeof Queue)(new Cluster(), "doses");
+		const boards = await settled(({ Cluster, Queue }) => {
+			const queue = new Queue(new Cluster(), "doses");
 			queue.work(() => {});
 		});
 		const [board] = boards.all;
@@ -177,7 +169,8 @@ describe("a restart from the console", () => {
 
 describe("a planned handover", () => {
 	const rampingDown: Behaviour = (parts, board) => {
-		const onStop = () => new Promise<void>((resolve) => parts.Timer.set(resolve, 400)).then(() => parts.pump.write(0));
+		const onStop = () =>
+			new Promise<void>((resolve) => parts.Timer.set(() => resolve(), 400)).then(() => parts.pump.write(0));
 		pumping({ onStop })(parts, board);
 	};
 
@@ -317,7 +310,7 @@ describe("the writes of healthy boards", () => {
 
 	it("do not wait for a follower whose slow link cannot carry their long values", async () => {
 		const boards = await settled(idle, { boards: 5 });
-		const weak = boards.all.find((board) => board !== raftLeaderOf(boards)) as Board;
+		const weak = boards.all.find((board) => board !== leaderOf(boards)) as Board;
 		const others = boards.all.filter((board) => board !== weak);
 		weak.setLink({ delayMs: 100 });
 		const { count, slowestMs } = await writeFor(boards, others, MINUTE, "x".repeat(128));
@@ -335,7 +328,7 @@ describe("the writes of healthy boards", () => {
 			const counts: Record<string, number> = {};
 			for (const [name, befall] of Object.entries(ILLS)) {
 				const boards = await settled(idle, { boards: 5 });
-				const leader = raftLeaderOf(boards);
+				const leader = leaderOf(boards);
 				const weak = role === "leader" ? leader : (boards.all.find((board) => board !== leader) as Board);
 				const others = boards.all.filter((board) => board !== weak);
 				befall(weak);

@@ -1,6 +1,6 @@
 /** The notes about calls that work on a good day, and may do harm in an outage. */
 import assert from "node:assert/strict";
-import { Boards } from "../../../host/exports/testing.ts";
+import { startOne } from "./one-board.ts";
 import { projects } from "./project.ts";
 
 const START = `import { pulseCounter, Queue, timeOfDay } from "balsa/recipes";
@@ -13,17 +13,10 @@ describe("the notes of a test with an outage", () => {
 	const project = projects();
 
 	async function notesOf(code: string): Promise<string> {
-		const { error } = console;
-		const notes: string[] = [];
-		console.error = (line) => notes.push(line);
-		try {
-			const boards = await Boards.start({ program: project(START + code), boards: 3, key: false });
-			await boards.advance(5000);
-			boards.split(boards.all[0]);
-			await boards.advance(7000);
-		} finally {
-			console.error = error;
-		}
+		const { boards, notes } = await startOne(project(START + code), { boards: 3, strict: false });
+		await boards.advance(5000);
+		boards.split(boards.all[0]);
+		await boards.advance(7000);
 		return notes.join("\n");
 	}
 
@@ -39,7 +32,7 @@ describe("the notes of a test with an outage", () => {
 		["release", whileHeld("item.release()")],
 	])
 		it(`name the calls of ${call} that pile up`, async () => {
-			assert.match(await notesOf(code), new RegExp(`^note: calls of ${call} keep piling up`));
+			assert.match(await notesOf(code), new RegExp(`^calls of ${call} keep piling up`));
 		});
 
 	it("name the gap that a long rest leaves in a job with many holders", async () => {

@@ -2,9 +2,10 @@
 import assert from "node:assert/strict";
 import type { Output } from "../../../application/job/output.ts";
 import type { Boards } from "../../../host/testing/boards.ts";
+import type { Kit } from "./any-program.ts";
 import { ALONE, type Main, PIN, startSite } from "./output-site.ts";
 
-type Writer = (kit: Parameters<Main>[0], output: Output) => unknown;
+type Writer = (kit: Kit, output: Output) => unknown;
 
 const thermostat: Writer = async ({ cluster, sleep }, heater) => {
 	for (;;) {
@@ -14,7 +15,7 @@ const thermostat: Writer = async ({ cluster, sleep }, heater) => {
 	}
 };
 
-function report({ cluster, Timer }: Parameters<Main>[0]): void {
+function report({ cluster, Timer }: Kit): void {
 	Timer.repeat(() => void cluster.put("alive", "yes"), 3000);
 }
 

@@ -3,14 +3,14 @@ import assert from "node:assert/strict";
 import type { Job } from "../../../application/job/campaign.ts";
 import type { Output } from "../../../application/job/output.ts";
 import type { Board } from "../../../host/testing/board.ts";
-import type { BoardsOptions } from "../../../host/testing/boards.ts";
-import { CONTACT, type Kit, ProblemSite } from "./problem-site.ts";
+import type { Kit, Options } from "./any-program.ts";
+import { CONTACT, ProblemSite } from "./problem-site.ts";
 
 const PIN = 4;
 
 type Open = (kit: Kit) => Pick<Job, "output" | "fault" | "setFault" | "close">;
 
-interface Setup extends Partial<BoardsOptions> {
+interface Setup extends Options {
 	readonly open?: Open;
 	readonly watchdogMs?: number;
 }

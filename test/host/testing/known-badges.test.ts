@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import type { Board } from "../../../host/testing/board.ts";
 import { Boards } from "../../../host/testing/boards.ts";
+import { leaderOf } from "./any-program.ts";
 
 const program = new URL("./door.program.js", import.meta.url);
 const [BADGE, VISITOR] = [4, 5];
@@ -10,7 +11,7 @@ const MINUTE_MS = 60_000;
 async function doors(options: { profile?: "A" | "F"; boards?: number } = {}) {
 	const boards = await Boards.start({ program, key: false, ...options });
 	await boards.until(() => boards.all.every((board) => board.member && board.cluster.isReady));
-	const leader = boards.all.find(({ member }) => member?.raft.leader === member?.raft.self) as Board;
+	const leader = leaderOf(boards);
 	return { boards, leader };
 }
 

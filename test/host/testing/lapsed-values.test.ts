@@ -2,16 +2,15 @@
 import assert from "node:assert/strict";
 import { Configuration, ROLE_VOTER } from "../../../core/configuration.ts";
 import type { Board } from "../../../host/testing/board.ts";
-import { Boards } from "../../../host/testing/boards.ts";
+import { startBoards } from "./any-program.ts";
 
-const program = new URL("./idle.program.js", import.meta.url);
 /** The lease of a value with `ttlSeconds: 30`. */
 const LEASE_MS = 62_000;
 
 const leads = ({ member }: Board) => member !== null && member.raft.leader === member.raft.self;
 
 async function site(options: { profile?: "A" | "F" } = {}) {
-	const boards = await Boards.start({ program, key: false, ...options });
+	const boards = await startBoards(undefined, options);
 	await boards.until(() => boards.all.every((board) => board.member && board.cluster.isReady));
 	const leader = boards.all.find(leads) as Board;
 	const [follower, other] = boards.all.filter((board) => board !== leader);

@@ -2,7 +2,8 @@
 import assert from "node:assert/strict";
 import type { Board } from "../../../host/testing/board.ts";
 import { MINUTE_MS, start } from "./alert-site.ts";
-import { CONTACT, type Kit, ProblemSite } from "./problem-site.ts";
+import type { Kit } from "./any-program.ts";
+import { CONTACT, ProblemSite } from "./problem-site.ts";
 
 const WARM = "too warm";
 type Reading = (isWarm: boolean) => unknown;

@@ -2,7 +2,8 @@
 import assert from "node:assert/strict";
 import type { Job } from "../../../application/job/campaign.ts";
 import type { Board } from "../../../host/testing/board.ts";
-import { type Kit, ProblemSite } from "./problem-site.ts";
+import type { Kit } from "./any-program.ts";
+import { ProblemSite } from "./problem-site.ts";
 
 type Load = Pick<Job, "output" | "fault" | "faultOf" | "setFault" | "close">;
 

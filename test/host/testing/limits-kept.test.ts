@@ -1,10 +1,8 @@
 /** A limit holds without an option: the total of a fair share, and the tries of a worker. */
 import assert from "node:assert/strict";
-import { leaveCluster, RECOVERY_STEP, readSurvivor, type Survivor } from "../../../core/replica/recover.ts";
-import { ImageFlash } from "../../../platform/node/member/image.ts";
-import { profileOf } from "../../../platform/node/member/profile.ts";
-import { imageWith } from "../../../platform/node/member/restored-image.ts";
+import { RECOVERY_STEP } from "../../../core/replica/recover.ts";
 import { type Kit, Site } from "../../release/site.ts";
+import { restore } from "./restore.ts";
 
 const MINUTE_MS = 60_000;
 
@@ -110,22 +108,11 @@ describe("a worker with one try", () => {
 		it(`sets aside the items from before a restore that adds ${step} revisions, until they are retried`, async () => {
 			const site = await Site.start({});
 			await site.run(1, ({ cluster, Queue }) => new Queue(cluster, "doses").push("old"));
-			const flash = site.board(1).chip.flash.bytes.slice();
-			const profile = profileOf(flash);
-			const { configuration, store } = readSurvivor(new ImageFlash(flash, flash.length), profile.limits) as Survivor;
-			leaveCluster(store, store.revision + step);
-			configuration.index = store.appliedIndex += step;
 			const doses: string[] = [];
 			site.mains.set(2, ({ cluster, Queue }) =>
 				new Queue(cluster, "doses").work(({ value }) => doses.push(value), { tries: 1 }),
 			);
-			for (const board of site.boards.all) {
-				const identity = { clusterHigh: 0x11111111, clusterLow: 0x22222222, id: board.id, incarnation: 1 };
-				board.cutPower();
-				board.chip.flash.bytes.set(imageWith(store, identity, configuration, profile, []));
-				board.chip.nvs.set("identity", `1111111122222222/${board.id}.1`);
-				board.powerOn();
-			}
+			restore(site.boards.all, site.board(1).chip.flash.bytes.slice(), step);
 			await site.boards.advance(15_000);
 			await site.run(1, ({ cluster, Queue }) => new Queue(cluster, "doses").push("new"));
 			assert.deepEqual([doses, asideOf(site)], [["new"], "old"]);

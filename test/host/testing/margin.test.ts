@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import type { Job } from "../../../application/job/campaign.ts";
 import type { Board, Boards } from "../../../host/exports/testing.ts";
-import { type Kit, kitOf, startBoards } from "../../release/site.ts";
+import { type Kit, startBoards } from "./any-program.ts";
 
 const PIN = 5;
 const STOPPING = { onStart() {}, onStop() {} };
@@ -12,12 +12,12 @@ async function site(open: (kit: Kit) => Pick<Job, "output" | "token">) {
 	const jobs: Pick<Job, "output" | "token">[] = [];
 	const rule = (all: Boards) => all.high(PIN).length <= 1;
 	const boards = await startBoards(
-		(imports, id) => {
-			kits[id] = kitOf(imports);
+		(kit, { id }) => {
+			kits[id] = kit;
 			jobs[id] = open(kits[id]);
 			jobs[id].output(PIN).write(1);
 		},
-		{ boards: 3, rule },
+		{ rule },
 	);
 	await boards.until(() => boards.high(PIN).length === 1);
 	await boards.advance(5000);

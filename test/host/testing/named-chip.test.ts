@@ -1,6 +1,7 @@
 /** A simulated board has the pins, units and limits of the chip that its project names. */
 import assert from "node:assert/strict";
 import { Boards, type BoardsOptions } from "../../../host/exports/testing.ts";
+import { startOne } from "./one-board.ts";
 import { projects } from "./project.ts";
 
 const [C3, C6, S3] = ["c3", "c6", "s3"].map((name) => `esp32/esp32${name}`);
@@ -16,10 +17,10 @@ describe("a project that names its chip", () => {
 		return boards;
 	}
 
-	function on(target: string | undefined, code: string, options?: Partial<BoardsOptions>): Promise<Boards> {
-		const manifest = target === undefined ? {} : { balsa: { target } };
-		return started(project(`const { Analog, I2C, PWM, Serial } = device.io; ${code}`, manifest), options);
-	}
+	const projectFor = (target: string | undefined, code: string) =>
+		project(`const { Analog, I2C, PWM, Serial } = device.io; ${code}`, target ? { balsa: { target } } : {});
+	const on = (target: string | undefined, code: string, options?: Partial<BoardsOptions>) =>
+		started(projectFor(target, code), options);
 
 	for (const [code, lacking, having, advice] of [
 		["new Digital(22, Digital.Output)", C3, C6, /ESP32-C3, use pins 0 to 11 or 18 to 21/],
@@ -56,10 +57,9 @@ describe("a project that names its chip", () => {
 
 	/** @returns the notes of a strict test, and the lines of the board's console that are notes */
 	async function notesOn(target: string, code: string): Promise<[string, string]> {
-		const [notes, { error }] = [[] as string[], console];
-		console.error = (text: string) => notes.push(text);
-		const { all } = await on(target, code, { strict: true }).finally(() => (console.error = error));
-		return [notes.join("\n"), all[0].lines.filter((line) => line.startsWith("note:")).join("\n")];
+		const { board, boards, notes } = await startOne(projectFor(target, code));
+		await boards.advance(50);
+		return [notes.join("\n"), board.lines.filter((line) => line.startsWith("note:")).join("\n")];
 	}
 
 	for (const [target, pin, danger] of [

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { NO_CONNECTION, NO_STATUS } from "../../../application/alerts/post.ts";
 import { POSTED } from "../../../application/alerts/records.ts";
 import { MINUTE_MS, start } from "./alert-site.ts";
-import type { Kit } from "./problem-site.ts";
+import type { Kit } from "./any-program.ts";
 
 type Site = Awaited<ReturnType<typeof start>>;
 

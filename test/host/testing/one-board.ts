@@ -8,6 +8,7 @@ export async function startOne(program: string, more: Partial<BoardsOptions> = {
 	const options = { program, boards: 1, key: false, strict: true, ...more };
 	const notes: string[] = [];
 	const boards = new Boards(options, await programsOf(options), (text) => notes.push(text));
+	await boards.adoptClients();
 	const [board] = boards.all;
 	const said = () => board.lines.flatMap((line) => (line.startsWith("said ") ? line.slice(5) : []));
 	return { board, boards, notes, said };

@@ -2,16 +2,13 @@
 import assert from "node:assert/strict";
 import { NO_URL } from "../../../application/alerts/post.ts";
 import { sealUrl, TRIAL, URLS } from "../../../application/alerts/records.ts";
-import { ROLE_WITNESS } from "../../../core/configuration.ts";
 import type { Secret } from "../../../core/journal/secret.ts";
-import { leaveCluster, RECOVERY_STEP, readSurvivor, type Survivor } from "../../../core/replica/recover.ts";
+import { RECOVERY_STEP } from "../../../core/replica/recover.ts";
 import type { Board } from "../../../host/testing/board.ts";
 import { NODE_CIPHER } from "../../../platform/node/drivers/cipher.ts";
-import { ImageFlash } from "../../../platform/node/member/image.ts";
-import { profileOf } from "../../../platform/node/member/profile.ts";
-import { imageWith } from "../../../platform/node/member/restored-image.ts";
 import { MINUTE_MS, start } from "./alert-site.ts";
 import { CONTACT } from "./problem-site.ts";
+import { restore } from "./restore.ts";
 
 const OLD = { id: 1, bytes: new Uint8Array(32).fill(0xab) };
 const NEW = { id: 2, bytes: new Uint8Array(32).fill(5) };
@@ -126,26 +123,10 @@ describe("the alerts during a rotation of the cluster key", () => {
 });
 
 describe("the alerts of a restored cluster", () => {
-	/** Gives all boards a new cluster with the state of a flash, whose revisions go on `step` higher. */
-	function restore(boards: readonly Board[], flash: Uint8Array, step: number, witness = 0): void {
-		const profile = profileOf(flash);
-		const { configuration, store } = readSurvivor(new ImageFlash(flash, flash.length), profile.limits) as Survivor;
-		leaveCluster(store, store.revision + step);
-		if (witness > 0) configuration.roles[configuration.slotOf(witness)] = ROLE_WITNESS;
-		configuration.index = store.appliedIndex += step;
-		for (const board of boards) {
-			const identity = { clusterHigh: 0x11111111, clusterLow: 0x22222222, id: board.id, incarnation: 1 };
-			board.cutPower();
-			board.chip.flash.bytes.set(imageWith(store, identity, configuration, profile, [OLD]));
-			board.chip.nvs.set("identity", `1111111122222222/${board.id}.1`);
-			board.powerOn();
-		}
-	}
-
 	it("do not wait for a witness with the lowest id", async () => {
 		const { alarm, boards, posted, site } = await start({}, { mute: [1] });
 		await boards.advance(3000);
-		restore(boards.all, site.leader.chip.flash.bytes.slice(), RECOVERY_STEP, 1);
+		restore(boards.all, site.leader.chip.flash.bytes.slice(), RECOVERY_STEP, [OLD], 1);
 		await boards.advance(30_000);
 		await site.shows("", boards.all.slice(1));
 		alarm(3, "pit", "full");
@@ -162,7 +143,7 @@ describe("the alerts of a restored cluster", () => {
 			await posted(ofSite ? "pit: full" : "pit: full (board 3)");
 			await boards.advance(5000);
 			if (ofSite) alarms.clear();
-			restore(boards.all, backup, RECOVERY_STEP);
+			restore(boards.all, backup, RECOVERY_STEP, [OLD]);
 			await boards.advance(ofSite ? 2 * MINUTE_MS : 0);
 			assert.ok(!states().includes("ended"));
 			alarm(3, "pit");
@@ -191,7 +172,7 @@ describe("the alerts of a restored cluster", () => {
 
 			if (isLate) mute.push(1, 2, 3);
 			alarm(3, "pit", "full again");
-			restore(boards.all, backup, step);
+			restore(boards.all, backup, step, [OLD]);
 			await boards.advance(20_000);
 			for (const board of boards.all) board.inside(({ host }) => host.node?.member?.snapshots.take());
 			await boards.advance(5000);

@@ -1,31 +1,22 @@
-/** Simulated boards that run a program which a test gives as a function. */
+/** Simulated boards whose outputs a test follows through outages and power cuts. */
 import type { Board } from "../../../host/testing/board.ts";
-import { Boards, type BoardsOptions } from "../../../host/testing/boards.ts";
-import type { Kit } from "./problem-site.ts";
+import type { BoardsOptions } from "../../../host/testing/boards.ts";
+import { type Kit, startBoards } from "./any-program.ts";
 
 export const PIN = 4;
 export const ALONE = { allowManyHoldersAfterMs: 2000 };
 
-export type Main = (kit: Kit & { sleep(ms: number): Promise<void> }, board: Board) => unknown;
+export type Main = (kit: Kit, board: Board) => unknown;
 
 /** @param keys are in the store before `main` first runs */
 export async function startSite(main: Main, { keys }: Pick<BoardsOptions, "keys"> = {}) {
 	let isPrepared = !keys;
 	const lists = new Map<Board, string>();
-	const behaviour = (board: Board) => (kit: Kit) => {
+	const boards = await startBoards((kit, board) => {
 		kit.problems(kit.cluster, (list) =>
 			lists.set(board, list.map((one) => `${one.code} ${one.name}: ${one.text}`).join("\n")),
 		);
-		return (
-			isPrepared && main({ ...kit, sleep: (ms) => new Promise((resolve) => kit.Timer.set(() => resolve(), ms)) }, board)
-		);
-	};
-	const program = new URL("./problems.program.js", import.meta.url);
-	const boards = await Boards.start({
-		program,
-		key: false,
-		modules: { behaviour },
-		expectedErrors: /planted|NO_SPACE/,
+		return isPrepared && main(kit, board);
 	});
 	if (keys) {
 		await boards.wait(boards.all[0].cluster.transaction({ put: keys }, { timeoutMs: 30_000 }));

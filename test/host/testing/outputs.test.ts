@@ -1,39 +1,26 @@
 /** The outputs of a job, on simulated boards. */
 import assert from "node:assert/strict";
-import type { Cluster } from "../../../application/cluster.ts";
 import type { Job } from "../../../application/job/campaign.ts";
 import type { Output } from "../../../application/job/output.ts";
 import type { Board } from "../../../host/testing/board.ts";
-import { Boards } from "../../../host/testing/boards.ts";
-import type { Timers } from "../../../platform/simulated/timers.ts";
+import type { Boards } from "../../../host/testing/boards.ts";
+import { type Kit, startBoards } from "./any-program.ts";
 
 const PIN = 5;
 
-interface Parts {
-	cluster: Cluster;
-	job: Job;
-	pump: Output;
-	Timer: Timers;
-}
+type Parts = Kit & { job: Job; pump: Output };
 
 /** Starts three boards that all want the pump on, and waits for the holder. */
 async function site(options: object = {}, activeLow = false) {
 	const parts = new Map<Board, Parts>();
-	const behaviour = (board: Board) => (given: { Cluster: new () => Cluster; Timer: Timers }) => {
-		const cluster = new given.Cluster();
-		const job = cluster.lead("pump", options);
+	const main = (kit: Kit, board: Board) => {
+		const job = kit.cluster.lead("pump", options);
 		const pump = job.output(PIN, { activeLow });
 		pump.write(1);
-		parts.set(board, { cluster, job, pump, Timer: given.Timer });
+		parts.set(board, { ...kit, job, pump });
 	};
 	const on = (boards: Boards) => boards.all.filter((board) => board.pin(PIN) === (activeLow ? 0 : 1));
-	const boards = await Boards.start({
-		program: new URL("./any.program.js", import.meta.url),
-		key: false,
-		modules: { behaviour },
-		rule: (all) => parts.size === 0 || on(all).length <= 1,
-		expectedErrors: /planted/,
-	});
+	const boards = await startBoards(main, { rule: (all) => parts.size === 0 || on(all).length <= 1 });
 	await boards.until(() => on(boards).length === 1);
 	const [holder] = on(boards);
 	const act = (work: (own: Parts) => unknown) => {

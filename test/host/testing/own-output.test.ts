@@ -5,8 +5,8 @@ import type { Output, OutputOptions, OutputRecord } from "../../../application/j
 import type { Board } from "../../../host/testing/board.ts";
 import { Boards } from "../../../host/testing/boards.ts";
 import { start as startAlertSite } from "./alert-site.ts";
+import type { Kit } from "./any-program.ts";
 import { PIN, startSite } from "./output-site.ts";
-import type { Kit } from "./problem-site.ts";
 
 /** The first board has the output, and a timer writes `wish.level` to it. */
 async function start(options: OutputOptions = {}, hasRecord = false) {

@@ -1,16 +1,12 @@
 /** Simulated boards whose programs follow the list of problems, and drive a fault contact. */
-import type { Cluster } from "../../../application/cluster.ts";
-import type * as Recipes from "../../../application/recipes/all.ts";
-import { LEADER } from "../../../core/raft/data/role.ts";
+import type { Problem } from "../../../application/recipes/all.ts";
 import type { Board } from "../../../host/testing/board.ts";
-import { Boards, type BoardsOptions } from "../../../host/testing/boards.ts";
-import type { Timers } from "../../../platform/simulated/timers.ts";
+import type { Boards } from "../../../host/testing/boards.ts";
+import { type Kit, leaderOf, type Options, startBoards } from "./any-program.ts";
 
 export const CONTACT = 5;
 /** Each problem reaches each list within this time. */
 const REACH_MS = 30_000;
-
-export type Kit = typeof Recipes & { readonly cluster: Cluster; readonly Timer: Timers };
 
 export class ProblemSite {
 	boards!: Boards;
@@ -19,25 +15,19 @@ export class ProblemSite {
 	/** The boards that do not follow the list. */
 	readonly deaf = new Set<number>();
 	/** Each list that each board has got in its present boot. */
-	readonly lists = new Map<Board, (readonly Recipes.Problem[])[]>();
+	readonly lists = new Map<Board, (readonly Problem[])[]>();
 	readonly #kits = new Map<Board, Kit>();
 
-	static async start(options: Partial<BoardsOptions> = {}, prepare = (_: ProblemSite): unknown => 0) {
+	static async start(options: Options = {}, prepare = (_: ProblemSite): unknown => 0) {
 		const site = new ProblemSite();
 		prepare(site);
-		site.boards = await Boards.start({
-			program: new URL("./problems.program.js", import.meta.url),
-			key: false,
-			modules: { behaviour: (board) => (kit: Kit) => site.#boot(kit, board) },
-			expectedErrors: /planted|NO_SPACE|is full/,
-			...options,
-		});
+		site.boards = await startBoards((kit, board) => site.#boot(kit, board), options);
 		await site.boards.until(({ all }) => all.every((board) => site.#kits.get(board)?.cluster.isReady));
 		return site;
 	}
 
 	#boot(kit: Kit, board: Board): unknown {
-		const lists: (readonly Recipes.Problem[])[] = [];
+		const lists: (readonly Problem[])[] = [];
 		this.#kits.set(board, kit);
 		this.lists.set(board, lists);
 		if (!this.deaf.has(board.id)) {
@@ -48,7 +38,7 @@ export class ProblemSite {
 	}
 
 	get leader(): Board {
-		return this.boards.all.find((board) => board.member?.raft.role === LEADER) as Board;
+		return leaderOf(this.boards);
 	}
 
 	/** @returns the board's list, as in "ALARM cellar at 2" */

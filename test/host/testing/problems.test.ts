@@ -6,7 +6,8 @@ import assert from "node:assert/strict";
 import type { Board } from "../../../host/testing/board.ts";
 import { Random } from "../../../sim/random.ts";
 import { start } from "./alert-site.ts";
-import { CONTACT, type Kit, ProblemSite } from "./problem-site.ts";
+import type { Kit } from "./any-program.ts";
+import { CONTACT, ProblemSite } from "./problem-site.ts";
 
 const seed = Number(process.env["BALSA_SEED"] ?? 1);
 const MINUTES = Number(process.env["BALSA_CONTACT_MINUTES"] ?? 6);

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { Boards, type BoardsOptions } from "../../../host/exports/testing.ts";
 import { tryQuietly } from "../../../host/testing/faults/try-faults.ts";
-import { SAY } from "./one-board.ts";
+import { SAY, startOne } from "./one-board.ts";
 import { projects } from "./project.ts";
 
 const START = `import { fairShare, lastKnown, share } from "balsa/recipes"; ${SAY} const cluster = new Cluster();`;
@@ -14,19 +14,8 @@ describe("a simulated board", () => {
 	const project = projects();
 
 	async function start(code: string, options: Partial<BoardsOptions> = {}, manifest?: object) {
-		const boards = await Boards.start({
-			program: project(code, manifest),
-			boards: 1,
-			key: false,
-			strict: true,
-			...options,
-		});
-		const [board] = boards.all;
-		const said = async (milliseconds: number) => {
-			await boards.advance(milliseconds);
-			return board.lines.flatMap((line) => (line.startsWith("said ") ? line.slice(5) : []));
-		};
-		return { board, boards, said };
+		const one = await startOne(project(code, manifest), options);
+		return { ...one, said: (milliseconds: number) => one.boards.advance(milliseconds).then(one.said) };
 	}
 
 	/** Each makes options from fields, and from a callback that says "called". */
@@ -149,7 +138,8 @@ describe("a simulated board", () => {
 			[{ "": "1" }, /the option keys has "", which the store refuses/],
 			[{ a: "x".repeat(9000) }, /the option keys has "a", .*VALUE_TOO_LARGE/],
 		] as const)
-			it(`is refused with ${message}`, () => assert.rejects(start(START, { keys: bad as never }), message));
+			it(`is refused with ${message}`, () =>
+				assert.rejects(Boards.start({ program: project(START), boards: 1, key: false, keys: bad as never }), message));
 
 		it("refuses a state machine", async () => {
 			const program = new URL("./machine.program.js", import.meta.url);

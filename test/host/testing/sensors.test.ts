@@ -9,11 +9,10 @@ import { type Board, Boards, type BoardsOptions } from "../../../host/exports/te
 import { tryQuietly } from "../../../host/testing/faults/try-faults.ts";
 import { readingsOf, writeSensorProject } from "../../../scripts/build/sensors-page.ts";
 import { page } from "../../docs/references.ts";
-import { SAY } from "./one-board.ts";
+import { SAY, startOne } from "./one-board.ts";
 import { projects } from "./project.ts";
 
 const QUICK = { boards: 1, key: false, strict: true };
-const saidBy = ({ lines }: Board) => lines.flatMap((line) => (line.startsWith("said ") ? line.slice(5) : []));
 
 function write(folder: string, files: Record<string, string>): void {
 	for (const [name, text] of Object.entries(files)) {
@@ -23,9 +22,8 @@ function write(folder: string, files: Record<string, string>): void {
 }
 
 async function said(program: string, options: Partial<BoardsOptions> = {}): Promise<string[]> {
-	const boards = await Boards.start({ program, ...QUICK, ...options });
-	await boards.advance(3000);
-	return saidBy(boards.all[0]);
+	const one = await startOne(program, options);
+	return one.boards.advance(3000).then(one.said);
 }
 
 describe("a driver of the SDK", () => {
@@ -186,8 +184,7 @@ describe("simulated sensors", () => {
 		const program = project(
 			`${COUNTER} new PulseCount({ signal: 2, control: 3, onReadable() { say(this.read()); } }).write(100);`,
 		);
-		const boards = await Boards.start({ program, ...QUICK });
-		const [board] = boards.all;
+		const { board, boards, said } = await startOne(program);
 		await boards.advance(1000);
 		for (const [cycles, ...pins] of [
 			[5, 2, 3],
@@ -199,7 +196,7 @@ describe("simulated sensors", () => {
 			for (let half = 1; half <= 2 * cycles; half++) for (const pin of pins) board.setPin(pin, half % 2);
 			await boards.advance(500);
 		}
-		assert.deepEqual(saidBy(board), ["120", "112", "113", "113"]);
+		assert.deepEqual(said(), ["120", "112", "113", "113"]);
 	});
 
 	it("warn of a PulseCount with one signal, and refuse one on a C3", async () => {
@@ -248,8 +245,7 @@ describe("the examples of docs/sensors.md that need no SDK", () => {
 	});
 
 	it("count each pulse once if the contact bounces for 20 ms", async () => {
-		const boards = await Boards.start({ program: example("flow"), ...QUICK });
-		const [board] = boards.all;
+		const { board, boards } = await startOne(example("flow"));
 		for (let half = 0; half < 100; half++) {
 			for (const level of [half, half + 1, half]) {
 				board.setPin(3, level % 2);
@@ -262,8 +258,7 @@ describe("the examples of docs/sensors.md that need no SDK", () => {
 	});
 
 	it("give up the charging without a meter", async () => {
-		const boards = await Boards.start({ program: example("watts"), ...QUICK });
-		const [board] = boards.all;
+		const { board, boards } = await startOne(example("watts"));
 		await boards.until(() => readingsOf(board) === "1500" && board.jobs.has("charging"));
 		board.attachSerial(1, null);
 		await boards.until(() => readingsOf(board) === "" && !board.jobs.has("charging"), 25_000);

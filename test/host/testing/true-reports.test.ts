@@ -5,11 +5,10 @@ import { EVENTS } from "../../../application/events/lines.ts";
 import { LINKS_KEY, type LoneState } from "../../../application/page/protocol.ts";
 import { decodeReport } from "../../../core/text/problem-report.ts";
 import { eventsIn } from "../../../host/entities/events.ts";
-import type { sendAlerts } from "../../../host/exports/alerts.ts";
-import { Boards } from "../../../host/testing/boards.ts";
 import { NODE_CIPHER } from "../../../platform/node/drivers/cipher.ts";
 import { MINUTE_MS, start } from "./alert-site.ts";
-import { CONTACT, type Kit } from "./problem-site.ts";
+import { startBoards } from "./any-program.ts";
+import { CONTACT } from "./problem-site.ts";
 
 describe("a long report of alarms of the site", () => {
 	it("ends none of them while it is cut off", async () => {
@@ -277,10 +276,7 @@ describe("a program that a control crashes", () => {
 describe("boards that wait to be adopted", () => {
 	it("post nothing about that time", async () => {
 		const formats = new Map<number, string>();
-		const boards = await Boards.start({
-			program: new URL("./alerts.program.js", import.meta.url),
-			key: false,
-			modules: { behaviour: () => (kit: Kit & { sendAlerts: typeof sendAlerts }) => kit.sendAlerts(kit.cluster) },
+		const boards = await startBoards(({ cluster, sendAlerts }) => sendAlerts(cluster), {
 			wire({ chip, id }) {
 				const { cluster, members, node, ...rest } = chip.config;
 				if (cluster) formats.set(id, `format ${cluster} ${node} ${members} --no-key`);

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import type { Output } from "../../../application/job/output.ts";
 import { Boards } from "../../../host/testing/boards.ts";
+import type { Kit } from "./any-program.ts";
 import { ALONE, type Main, PIN, startSite } from "./output-site.ts";
-import type { Kit } from "./problem-site.ts";
 
 const MODE = "pump/mode";
 const OFF = { keys: { [MODE]: "off" } };
@@ -14,7 +14,7 @@ function every({ Timer }: Kit, ms: number, act: () => unknown): void {
 	Timer.repeat(() => void act(), ms);
 }
 
-const READERS: Record<string, (kit: Parameters<Main>[0], pump: Output) => unknown> = {
+const READERS: Record<string, (kit: Kit, pump: Output) => unknown> = {
 	"get in a slow timer": (kit, pump) => every(kit, 30_000, () => pump.write(kit.cluster.get(MODE) !== "off")),
 	"a level that is a number": (kit, pump) =>
 		every(kit, 30_000, () => pump.write(kit.cluster.get(MODE) === "off" ? 0 : 1)),

@@ -1,9 +1,0 @@
-// The test decides what this program does, by its stand-in for the module "behaviour".
-import Cluster from "balsa";
-import * as recipes from "balsa/recipes";
-import behaviour from "behaviour";
-import Timer from "timer";
-
-export default function main() {
-	return behaviour({ cluster: new Cluster(), Timer, ...recipes });
-}
