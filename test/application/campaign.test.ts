@@ -72,7 +72,8 @@ describe("lead", () => {
 			await plant.wait(leader.cluster.put("pump/r202612291200", "17"));
 			assert.deepEqual([...leader.cluster.list("pump/")], [["pump/r202612291200", "17"]]);
 			leadership.close();
-			await plant.advance(1000);
+			assert.equal(leadership.token, 0);
+			await plant.advance(500);
 			assert.deepEqual(pumps.events, handedOver);
 		});
 
@@ -303,14 +304,6 @@ describe("lead", () => {
 			assert.deepEqual([leader.member.store.leases.count, first.noted], [2, ""]);
 		});
 
-	it("hands over at once when it is closed", async () => {
-		const { handedOver, leadership, plant, pumps } = await line();
-		leadership.close();
-		assert.equal(leadership.token, 0);
-		await plant.advance(500);
-		assert.deepEqual(pumps.events, handedOver);
-	});
-
 	it("goes on with its token after an outage that its lease has survived", async () => {
 		const { first, plant, pumps } = await line();
 		plant.passes = () => false;
@@ -319,14 +312,6 @@ describe("lead", () => {
 		await plant.advance(6000);
 		assert.deepEqual(pumps.events, [`+${first.id}`, `-${first.id}`, `+${first.id}`]);
 		assert.equal(pumps.tokens[1], pumps.tokens[0]);
-	});
-
-	it("stops and stands again when somebody deletes its key", async () => {
-		const { first, leader, plant, pumps, second } = await line();
-		plant.onStep = () => {};
-		await plant.wait(leader.cluster.delete(placesOf(leader)[0]));
-		await plant.advance(1000);
-		assert.deepEqual([[...pumps.running], placesOf(first).length], [[second.id], 2]);
 	});
 
 	it("keeps its place when somebody overwrites its key, and the key gets its lease back", async () => {

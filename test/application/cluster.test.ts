@@ -85,7 +85,8 @@ describe("Cluster", () => {
 		await assert.rejects(cluster.propose("x"), /only with the option machine/);
 		assert.throws(() => cluster.watch("k", undefined as never), /needs a function/);
 		assert.throws(() => cluster.lead("k", { onStart() {} } as never), /needs the options onStart and onStop/);
-		assert.throws(() => cluster.lead("k", { ...lead, seconds: 0.5 }), /seconds must be a whole number from 2 to 300/);
+		for (const seconds of [1, 2.5])
+			assert.throws(() => cluster.lead("k", { ...lead, seconds }), /seconds must be a whole number from 2 to 300/);
 		assert.throws(() => cluster.lead("k".repeat(51), lead), /at most 50 bytes/);
 	});
 

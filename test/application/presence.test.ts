@@ -56,13 +56,19 @@ describe("an ephemeral key", () => {
 		assert.deepEqual([await afterDeletion(), member.raft.log.lastIndex - before], ["1", 2]);
 	});
 
-	it("does not replace a value that another board puts right after its deletion", async () => {
+	it("does not replace a value that another board puts right after its deletion, also after an outage", async () => {
 		const { other, plant, station } = await present();
 		plant.slow(station, 200);
 		await plant.wait(other.delete("here"));
 		await plant.advance(380);
 		await plant.wait(other.put("here", "mine"));
 		await plant.advance(3000);
+		assert.equal(other.get("here"), "mine");
+		plant.isolate(station);
+		await plant.wait(other.put("there", "1"));
+		await plant.advance(20_000);
+		plant.heal();
+		await plant.advance(10_000);
 		assert.equal(other.get("here"), "mine");
 	});
 

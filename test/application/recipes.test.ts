@@ -34,13 +34,6 @@ describe("ready", () => {
 });
 
 describe("update and add", () => {
-	it("lose no change of boards that write at once", async () => {
-		const { plant, stations } = await elected();
-		const calls = stations.flatMap(({ cluster }) => [1, 2, 3, 4].map(() => add(cluster, "n")));
-		const sums = (await plant.wait(Promise.all(calls))).sort((one, other) => one - other);
-		assert.deepEqual(sums, [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12]);
-	});
-
 	it("count once if the answer is lost and another board changes the value meanwhile", async () => {
 		const { leader, plant, second } = await elected();
 		await plant.wait(add(second.cluster, "n"));

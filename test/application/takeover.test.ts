@@ -77,11 +77,6 @@ describe("an exact lease", () => {
 			await assertMovesAfter(expectedMs);
 		});
 
-	it("is never shorter than two seconds", async () => {
-		const { cluster } = (await elected()).leader;
-		assert.throws(() => cluster.lead("pump", { seconds: 1 }), /from 2 to 300/);
-	});
-
 	it("has no floor under long election timeouts either", async () => {
 		const { assertMovesAfter, dieAfterRenewal, plant } = await pumps({});
 		await change(plant, (next) => (next.electionMsMax = 4000));

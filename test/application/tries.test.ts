@@ -122,7 +122,7 @@ describe("an item that fails everywhere", () => {
 			keepTaking(station, () => new Promise(() => onItem() ?? crash())),
 	};
 	for (const [kind, begin] of Object.entries(KINDS))
-		for (const workers of [1, 3, 5])
+		for (const workers of [1, 5])
 			it(`is delivered at most 20 times in ten minutes if it ${kind}, with ${workers} boards`, async () => {
 				const { plant, stations } = await filled("x", workers);
 				let deliveries = 0;

@@ -37,17 +37,13 @@ describe("a door that has chattered", () => {
 	] as const) {
 		const kind = `${ofSite ? "an alarm of the site" : "a plain alarm"} with gaps of ${shutMs / 1000} s`;
 
-		it(`is told once it has stood open for ten minutes, as ${kind}`, async () => {
+		it(`is told once it has stood open for ten minutes, and not once it is shut for good, as ${kind}`, async () => {
 			const { cycle, stay } = await chatter(ofSite, openMs, shutMs);
 			for (let round = 0; round < 2; round++) {
 				const minutes = await stay("open", 12);
 				assert.ok(minutes.length > 0 && minutes.length <= 2 && minutes[0] < 10.5, `${minutes}`);
 				await cycle(13, "open");
 			}
-		});
-
-		it(`is not called open once it is shut for good, as ${kind}`, async () => {
-			const { stay } = await chatter(ofSite, openMs, shutMs);
 			assert.deepEqual(await stay(undefined, 30), []);
 		});
 	}

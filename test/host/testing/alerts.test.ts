@@ -133,17 +133,6 @@ describe("sendAlerts", () => {
 		await site.shows("ALARM good at 1");
 	});
 
-	it("bounds the posts of a flapping alarm, and still posts another one at once", async () => {
-		const { alarm, boards, messages, posted } = await start({ boards: 2 });
-		for (let flap = 0; flap < 50; flap++) {
-			alarm(2, "door", flap % 2 === 0 ? "open" : undefined);
-			await boards.advance(flap % 2 === 0 ? 5000 : 70_000);
-		}
-		assert.ok(messages().length >= 16 && messages().length <= 24, `${messages().length}`);
-		alarm(2, "fire", "hot");
-		await posted("fire: hot (board 2)", 8000);
-	});
-
 	it("posts begins and ends with a full store", async () => {
 		const { alarm, boards, fill, posted } = await start();
 		alarm(2, "old", "x");

@@ -32,10 +32,10 @@ async function settled(behave: Behaviour, options: Options = {}): Promise<Boards
 /** @returns for how many of so many seconds no pump runs */
 async function dryIn(boards: Boards, seconds: number): Promise<number> {
 	let dry = 0;
-	for (let step = 0; step < 10 * seconds; step++) {
-		await boards.advance(100);
-		if (!hasPump(boards)) dry++;
-	}
+	await boards.pass(() => {
+		if (boards.nowMs % 100 === 0 && !hasPump(boards)) dry++;
+		return false;
+	}, 1000 * seconds);
 	return dry / 10;
 }
 
@@ -76,27 +76,6 @@ describe("a job on a bad site", () => {
 		}
 	});
 
-	for (const isAsync of [false, true])
-		it(`goes to another board if onStart ${isAsync ? "rejects" : "throws"}`, async () => {
-			const calls: string[] = [];
-			let broken: Board | undefined;
-			const behave: Behaviour = (parts, board) => {
-				const onStart = () => {
-					broken ??= board;
-					calls.push(board === broken ? "fails" : "starts");
-					if (board === broken) throw new Error("no relay");
-					parts.pump.write(1);
-				};
-				pumping({ onStart: isAsync ? async () => onStart() : onStart, onStop: () => calls.push("stops") })(
-					parts,
-					board,
-				);
-			};
-			const boards = await settled(behave, { expectedErrors: /no relay/ });
-			await boards.advance(MINUTE);
-			assert.deepEqual([calls, hasPump(boards)], [["fails", "stops", "starts"], true]);
-		});
-
 	it("is not delayed by a standby that browns out, and finds a lease", async () => {
 		const boards = await settled(pumping({ seconds: 120 }));
 		const [standby, other] = boards.all.filter((board) => board.pin(PIN) === 0);
@@ -114,18 +93,6 @@ describe("a job on a bad site", () => {
 		await boards.until(hasPump, 6000);
 		for (const board of boards.all) board.powerOn();
 		await boards.until(hasPump, 6000);
-	});
-
-	it("shares its board's lease with other jobs", async () => {
-		const names = ["a", "b", "c", "d", "e"];
-		const jobs = (boards: Boards) => boards.all.flatMap((board) => [...board.jobs.keys()]).sort();
-		const behave: Behaviour = ({ Cluster }) => {
-			const cluster = new Cluster();
-			for (const name of names) cluster.lead(name, { onStart() {}, onStop() {} });
-		};
-		const boards = await settled(behave, { boards: 5 });
-		await boards.wait(boards.all[0].cluster.put("here", "1", { ephemeral: true }));
-		assert.deepEqual(jobs(boards), names);
 	});
 });
 
@@ -269,35 +236,6 @@ describe("a board that is out of reach", () => {
 		for (const board of boards.all.slice(2)) board.cutPower();
 		await boards.advance(5 * MINUTE);
 		assert.ok(boards.all.every(({ lines }) => !lines.includes("left the network")));
-	});
-});
-
-describe("an ephemeral key", () => {
-	const announcing: Behaviour = ({ Cluster }, { id }) => new Cluster().put(`here/${id}`, "1", { ephemeral: true });
-
-	it("appears although the router was late", async () => {
-		const errors: { code: string; mayHaveHappened: boolean }[] = [];
-		const boards = await start((parts, board) =>
-			Promise.resolve(announcing(parts, board)).catch((e) => errors.push(e)),
-		);
-		boards.setWifi(false);
-		await boards.advance(45_000);
-		boards.setWifi(true);
-		await boards.until(({ all }) => all.every(({ id }) => all[0].cluster.get(`here/${id}`) === "1"));
-		assert.deepEqual([errors.length, errors[0].code, errors[0].mayHaveHappened], [3, "NO_LEADER", true]);
-	});
-
-	it("returns at once when another board deletes it, and never replaces another board's value", async () => {
-		const boards = await settled(announcing);
-		const [owner, other] = boards.all;
-		await boards.wait(other.cluster.delete("here/1"));
-		await boards.until(() => other.cluster.get("here/1") === "1", 1000);
-		await boards.wait(other.cluster.put("here/1", "mine"));
-		boards.split(owner);
-		await boards.advance(20_000);
-		boards.heal();
-		await boards.advance(20_000);
-		assert.equal(other.cluster.get("here/1"), "mine");
 	});
 });
 

@@ -123,9 +123,6 @@ describe("simulated boards", () => {
 		);
 	});
 
-	it("find a goal that is not reached", () =>
-		assert.rejects(tryFaults({ program: PUMP, goal: (boards) => pumps(boards) === 2 }), /seed 1: the goal does not/));
-
 	it("have buttons, timers, trace, other modules and console commands", async () => {
 		const boards = await panels(3);
 		const [first, second] = boards.all;

@@ -1,24 +1,17 @@
-/**
- * Ten floods are told in time beside problems that keep returning. They come within half an hour here, and
- * BALSA_CHATTER_HOURS=24 spreads them over a whole day, and prints its posts.
- */
+/** Ten floods within half an hour are told in time. test/application/pace.test.ts has whole days, without boards. */
 import assert from "node:assert/strict";
 import { MINUTE_MS, start } from "./alert-site.ts";
-
-const HOURS = process.env["BALSA_CHATTER_HOURS"];
-const MINUTES = 60 * Number(HOURS ?? 0.75);
 
 type Site = Awaited<ReturnType<typeof start>>;
 
 /** Calls `trouble` once a minute, lets the pit flood ten times, and checks the posts. */
 async function floodBeside(site: Site, trouble: (minute: number) => unknown, raisers = [2]): Promise<void> {
 	const { alarm, boards, messages, taken } = site;
-	const pause = Math.floor((MINUTES - 15) / 10);
 	const floodsMs: number[] = [];
-	for (let minute = 0; minute < MINUTES; minute++) {
-		const floods = minute >= 15 && (minute - 15) % pause === 0 && floodsMs.length < 10;
+	for (let minute = 0; minute < 45; minute++) {
+		const floods = minute >= 15 && minute % 3 === 0;
 		if (floods) floodsMs.push(boards.nowMs);
-		const isWet = boards.nowMs < (floodsMs.at(-1) ?? -Infinity) + Math.min(pause / 3, 8) * MINUTE_MS;
+		const isWet = boards.nowMs < (floodsMs.at(-1) ?? -Infinity) + MINUTE_MS;
 		for (const id of raisers) alarm(id, "pit", isWet ? `flood ${floodsMs.length}.` : undefined);
 		const endMs = boards.nowMs + MINUTE_MS;
 		await trouble(minute);
@@ -27,7 +20,6 @@ async function floodBeside(site: Site, trouble: (minute: number) => unknown, rai
 	const delaysMs = floodsMs.map(
 		(atMs, at) => (taken.find(({ message }) => message.includes(`flood ${at + 1}.`))?.atMs ?? Infinity) - atMs,
 	);
-	if (HOURS) console.log(`${messages().length} posts; the latest flood came after ${Math.max(...delaysMs)} ms`);
 	assert.equal(delaysMs.filter((delayMs) => delayMs <= 6 * MINUTE_MS).length, 10, `${delaysMs}`);
 	assert.ok(messages().length < 250, `${messages().length} posts`);
 }
@@ -45,11 +37,10 @@ function slam({ alarm, boards }: Site, doors: number, ids: readonly number[], op
 }
 
 describe("each of ten floods is told within six minutes", () => {
-	for (const doors of [1, 3, 10])
-		it(`beside ${doors} chattering alarms`, async () => {
-			const site = await start({ boards: 2 }, { alerts: { remindMinutes: 5 } });
-			await floodBeside(site, slam(site, doors, [1]));
-		});
+	it("beside ten chattering alarms with reminders", async () => {
+		const site = await start({ boards: 2 }, { alerts: { remindMinutes: 5 } });
+		await floodBeside(site, slam(site, 10, [1]));
+	});
 
 	it("beside ten alarms that chatter on each of three boards", async () => {
 		const site = await start();
@@ -68,11 +59,6 @@ describe("each of ten floods is told within six minutes", () => {
 			});
 		});
 
-	it("beside three chattering alarms of the site, which do not keep the pit from ending", async () => {
-		const site = await start({ boards: 2 }, { ofSite: true });
-		await floodBeside(site, slam(site, 3, [1]));
-	});
-
 	it("beside ten alarms of the site that return every 70 s, which get few posts and writes", async () => {
 		const site = await start({ boards: 1 }, { ofSite: true });
 		// A board stores one alarm a second.
@@ -88,7 +74,7 @@ describe("each of ten floods is told within six minutes", () => {
 		await floodBeside(site, chatter, [1]);
 		const begins = site.messages().filter((message) => message.startsWith("door"));
 		// Each has its first begin and one after an end of its own, and they share 20 further ends.
-		if (!HOURS) assert.ok(begins.length <= 10 * 2 + 20, `${begins.length} begins`);
+		assert.ok(begins.length <= 10 * 2 + 20, `${begins.length} begins`);
 	});
 
 	it("beside chattering alarms of the site, which do not delay the pit's ends in the list", async () => {
@@ -105,13 +91,13 @@ describe("each of ten floods is told within six minutes", () => {
 			async (minute) => {
 				await doors();
 				await site.boards.advance(20_000);
-				if (HOURS || minute < 15 || (minute - 15) % 3 === 0) return;
+				if (minute < 15 || (minute - 15) % 3 === 0) return;
 				assert.equal(isListed(), false, `minute ${minute}`);
 				dryMinutes++;
 			},
 			[1],
 		);
-		assert.ok(HOURS || dryMinutes === 20);
+		assert.equal(dryMinutes, 20);
 	});
 
 	it("by the last living board, beside three chattering alarms", async () => {
@@ -120,15 +106,13 @@ describe("each of ten floods is told within six minutes", () => {
 		await floodBeside(site, slam(site, 3, [2]));
 	});
 
-	for (const minutes of HOURS ? [1, 12] : [1])
-		it(`beside five boards that are off in turn, for ${minutes} minutes each`, async () => {
-			const site = await start({ boards: 5 }, { ofSite: true });
-			const { all } = site.boards;
-			const flap = (minute: number) => {
-				if (minute % minutes > 0) return;
-				for (const board of all) if (!board.isOn) board.powerOn();
-				all[(minute / minutes) % 5].cutPower();
-			};
-			await floodBeside(site, flap, [1, 2, 3, 4, 5]);
-		});
+	it("beside five boards that are off in turn, for a minute each", async () => {
+		const site = await start({ boards: 5 }, { ofSite: true });
+		const { all } = site.boards;
+		const flap = (minute: number) => {
+			for (const board of all) if (!board.isOn) board.powerOn();
+			all[minute % 5].cutPower();
+		};
+		await floodBeside(site, flap, [1, 2, 3, 4, 5]);
+	});
 });

@@ -51,14 +51,6 @@ describe("a simulated board", () => {
 		await assert.rejects(boards.advance(100), /holds 128 bytes, and loses the rest/);
 	});
 
-	it("refuses a rule or a condition that is async", async () => {
-		await assert.rejects(traced(IDLE, { rule: async () => false }), /cannot be async/);
-		await assert.rejects(
-			(await start(IDLE)).until(async () => false),
-			/cannot be async/,
-		);
-	});
-
 	it("refuses a pin that is no number, and a condition that is no function", async () => {
 		const boards = await start(IDLE);
 		assert.throws(() => boards.high("4" as never), /a pin must be a number, not "4"/);

@@ -24,7 +24,7 @@ async function bootAlone(boards: Boards, door: Board, pin: number): Promise<numb
 	return [...levels];
 }
 
-describe("lastKnown after a power cut", () => {
+describe("lastKnown after a boot", () => {
 	it("has a revocation that followed 25 other changes, and never shows the badge", async () => {
 		const { boards, leader: door } = await doors();
 		for (let badge = 0; badge < 25; badge++) {
@@ -45,6 +45,21 @@ describe("lastKnown after a power cut", () => {
 			await boards.wait(door.cluster.transaction({ put: { "badges/visitor": "yes" }, delete: ["badges/7"] }));
 			await boards.advance(20_000);
 			assert.deepEqual([await bootAlone(boards, door, BADGE), door.pin(VISITOR)], [[0], 1]);
+		});
+
+	for (const profile of ["A", "F"] as const)
+		it(`has a change from just before a restart on purpose, in profile ${profile}`, async () => {
+			const { boards } = await doors({ profile });
+			const [typed, updated] = boards.all;
+			updated.powerOn({ isOnTrial: true });
+			await boards.until(() => boards.all.every(({ cluster }) => cluster.isReady));
+			await boards.wait(typed.cluster.put("badges/7", "yes"));
+			await boards.until(() => boards.high(BADGE).length === 3);
+			boards.setWifi(false);
+			typed.type("restart");
+			assert.equal(updated.cluster.declareUnhealthy("a test"), true);
+			await boards.advance(5000);
+			for (const board of [typed, updated]) assert.deepEqual([board.cluster.isReady, board.pin(BADGE)], [false, 1]);
 		});
 
 	it("lacks a write that is in the log, and was not committed", async () => {

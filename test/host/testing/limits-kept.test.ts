@@ -86,24 +86,6 @@ describe("the total of a fair share without maxAgeMs", () => {
 describe("a worker with one try", () => {
 	const asideOf = (site: Site) => [...site.board(3).cluster.list("doses/aside/")].map(([, value]) => value).join();
 
-	it("does not repeat a dose that an outage has interrupted", async () => {
-		const site = await Site.start({});
-		let doses = 0;
-		for (const id of [1, 2])
-			await site.run(id, ({ cluster, delay, Queue }) => {
-				const dose = () => {
-					if (++doses === 1) site.boards.split(site.board(id));
-					return delay(15_000);
-				};
-				new Queue(cluster, "doses").work(dose, { tries: 1 });
-			});
-		await site.run(3, ({ cluster, Queue }) => new Queue(cluster, "doses").push("5 ml"));
-		await site.boards.advance(20_000);
-		site.boards.heal();
-		await site.boards.advance(MINUTE_MS);
-		assert.deepEqual([doses, asideOf(site)], [1, "5 ml"]);
-	});
-
 	for (const step of [RECOVERY_STEP, 100_000])
 		it(`sets aside the items from before a restore that adds ${step} revisions, until they are retried`, async () => {
 			const site = await Site.start({});

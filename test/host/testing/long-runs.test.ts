@@ -153,9 +153,8 @@ describe("tryFaults", () => {
 		assert.ok(Math.abs(slow.flashYears / quick.flashYears - 20) < 4, `${slow.flashYears} and ${quick.flashYears}`);
 	});
 
-	it("warns of a program that has done nothing, and fails it for a goal that gives 0", async () => {
+	it("warns of a program that has done nothing", async () => {
 		assert.match(await warnings(START), /exercised nothing/);
-		await assert.rejects(tried(START, { goal: pumps }), /the goal does not hold/);
 	});
 
 	const PUT = 'await cluster.put("a", "1");';

@@ -124,8 +124,8 @@ describe("the messages to the owner", () => {
 		await posted("smoke: hall (board 2)");
 	});
 
-	it("keep their rate through restarts while an alarm flaps", async () => {
-		const { alarm, boards, messages } = await start({ boards: 1 });
+	it("keep their rate through restarts while an alarm flaps, and another alarm is still news", async () => {
+		const { alarm, boards, messages, posted } = await start({ boards: 1 });
 		for (let flap = 1; flap <= 120; flap++) {
 			alarm(1, "door", flap % 2 === 1 ? "open" : undefined);
 			await boards.advance(flap % 2 === 1 ? 10_000 : 50_000);
@@ -134,6 +134,8 @@ describe("the messages to the owner", () => {
 		// The power cuts are a problem of their own.
 		const { length } = messages().filter((message) => !message.includes("RESTARTS"));
 		assert.ok(length >= 20 && length <= 17 + 6, `${length}`);
+		alarm(1, "fire", "hot");
+		await posted("fire: hot (board 1)", 8000);
 	});
 
 	it("use the program's names, and everyday words", async () => {

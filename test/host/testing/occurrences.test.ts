@@ -114,18 +114,6 @@ describe("an occurrence of an alarm", () => {
 		}
 	});
 
-	it("is slowed down if it chatters, also through restarts, and another alarm is still news", async () => {
-		const { alarm, boards, messages, posted } = await start({ boards: 1 });
-		for (let flap = 1; flap <= 60; flap++) {
-			alarm(1, "door", flap % 2 === 1 ? "open" : undefined);
-			await boards.advance(flap % 2 === 1 ? 10_000 : 50_000);
-			if (flap % 20 === 0) boards.all[0].powerOn();
-		}
-		assert.ok(messages().length >= 2 * 10 && messages().length <= 25, `${messages().length}`);
-		alarm(1, "fire", "hot");
-		await posted("fire: hot (board 1)");
-	});
-
 	it("is repeated in time by the last living board, which also posts the next one", async () => {
 		const site = await start({}, WITH_REMINDERS);
 		const { alarm, boards, posted } = site;
@@ -180,24 +168,6 @@ describe("an occurrence of an alarm", () => {
 		await boards.advance(2 * MINUTE_MS);
 		assert.equal(messages().filter((message) => message.includes("pit")).length, 1);
 	});
-
-	for (const [doors, ids] of [
-		[15, [1]],
-		[5, [1, 2, 3]],
-	] as const)
-		it(`is posted after a door has opened ${doors} times on ${ids.length} boards, and so is the next one`, async () => {
-			const { alarm, boards, posted } = await start();
-			for (let flap = 0; flap < 2 * doors; flap++) {
-				for (const id of ids) alarm(id, "door", flap % 2 === 0 ? "open" : undefined);
-				await boards.advance(flap % 2 === 0 ? 5000 : 40_000);
-			}
-			for (const text of ["full", "full again"]) {
-				alarm(2, "pit", text);
-				await posted(`pit: ${text} (board 2)`);
-				alarm(2, "pit");
-				await boards.advance(2 * MINUTE_MS);
-			}
-		});
 
 	it("has its text if it lasts 300 ms, on any board", async () => {
 		const { boards, messages, site } = await start({ boards: 5 });

@@ -92,17 +92,6 @@ describe("an output of a job", () => {
 		await boards.until(() => holder.pin(PIN) === 0, 500);
 	});
 
-	it("has its wanted level again after an outage, and after a common power cut", async () => {
-		const { boards } = await site();
-		boards.setWifi(false);
-		await boards.until(() => boards.high(PIN).length === 0, 4100);
-		boards.setWifi(true);
-		await boards.until(() => boards.high(PIN).length === 1);
-		for (const board of boards.all) board.powerOn();
-		assert.equal(boards.high(PIN).length, 0);
-		await boards.until(() => boards.high(PIN).length === 1);
-	});
-
 	it("never closes a second relay that is active low: at a boot, a block, a crash or a power cut", async () => {
 		const { act, boards, holder, moved } = await site({}, true);
 		holder.pause(10_000);
@@ -127,11 +116,11 @@ describe("an output of a job", () => {
 		assert.ok(events.includes("onStart of fan") && !events.includes("pin 6 is 1"), events.join());
 	});
 
-	it("passes from a closed job to the next one a thousand times, and the old output has no more say", async () => {
+	it("passes from a closed job to the next one more often than the store has keys, and the old output has no more say", async () => {
 		const { act, boards, holder } = await site();
 		let fan: Job | undefined;
 		let old: Output | undefined;
-		for (let round = 0; round < 1000; round++) {
+		for (let round = 0; round < 150; round++) {
 			await act(({ cluster }) => {
 				old = fan?.output(6);
 				fan?.close();

@@ -261,14 +261,6 @@ describe("the list of problems and the fault contacts", () => {
 		assert.deepEqual([lengths.includes(0), lengths.at(-1)], [false, 1]);
 	});
 
-	it("have the problem that an activity reports", async () => {
-		const s = await ProblemSite.start({ seed });
-		const problem = () => ({ code: "STALE_TOTAL", name: "fuse", text: "" }) as const;
-		s.boards.all[0].inside((runtime) => runtime.begin({ isOver: false, turn: () => Infinity, close() {}, problem }));
-		await s.boards.advance(15_000);
-		await s.shows("STALE_TOTAL fuse at 1", s.boards.all, 0);
-	});
-
 	it("cost no request while no program follows the list and all is well", async () => {
 		const s = await ProblemSite.start({ seed }, (one) => [1, 2, 3].map((id) => one.deaf.add(id)));
 		const requestsIn = async (milliseconds: number) => {

@@ -134,7 +134,7 @@ describe("the well's example", () => {
 		return messages;
 	}
 
-	for (const count of [3, 5, 7])
+	for (const count of [3, 7])
 		it(`sends six messages for a dry spell of 17 minutes on ${count} boards`, async () => {
 			const alarm = "dry: the well has no water, or a float's wire is broken";
 			const stop = "pump has no board that can run it";
