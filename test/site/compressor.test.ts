@@ -105,24 +105,16 @@ describe("a compressor on the boards' own page", () => {
 		return { boards, holder, reading };
 	}
 
-	it("runs only while its holder lives", async () => {
-		const { boards, holder, reading } = await served();
-		for (const state of ["on", "unknown"]) {
-			await boards.advance(15_000);
-			assert.deepEqual(await reading(), { state, hours: 0, starts: 1 });
-			holder.cutPower();
-		}
-	});
-
 	for (const outage of ["the network", "the power"])
 		it(`does not run by a record from before an outage of ${outage}`, async () => {
 			const { boards, holder, reading } = await served();
 			await boards.advance(15_000);
-			boards.network.lossPerMille = 1000;
+			assert.deepEqual(await reading(), { state: "on", hours: 0, starts: 1 });
+			boards.network.isolates = true;
 			await boards.advance(30_000);
 			holder.cutPower();
 			if (outage === "the power") for (const board of boards.all.slice(1)) board.powerOn();
-			boards.network.lossPerMille = 0;
+			boards.network.isolates = false;
 			const states = new Set();
 			for (const endMs = boards.nowMs + 15_000; boards.nowMs < endMs; await boards.advance(200))
 				states.add((await reading())?.state ?? "unknown");
