@@ -14,7 +14,7 @@ describe("boards under load", () => {
 			await soak(boards, SETUP, faults, (line) => (told += `${line}\n`));
 			assert.equal(boards.consoles.tornPrograms, 3);
 			assert.match(told, /an older copy, and is back by itself as \d\.[2-9]/);
-			assert.match(told, /another board, and is back after FOREIGN_IDENTITY/);
+			assert.match(told, /another board, and is back after FOREIGN_IDENTITY as \d\.[3-9]/);
 		}));
 
 	it("are replaced, added and removed while clients notice only a delay, and rest afterwards", () =>

@@ -43,7 +43,9 @@ export class FlashDamage {
 	 */
 	async round(number: number): Promise<string> {
 		const damage = DAMAGES[number % DAMAGES.length];
-		const [id, other] = this.#random.shuffle([...MEMBERS]);
+		// One board gets all kinds in a row, so that a renewal follows an incarnation that the board has begun by itself.
+		const id = MEMBERS[Math.floor(number / DAMAGES.length) % MEMBERS.length];
+		const [other] = this.#random.shuffle(MEMBERS.filter((each) => each !== id));
 		const member = this.#boards.cluster.member(id);
 		const older = this.#read(id);
 		if (damage === "an older copy") await this.#outdate(id);
