@@ -6,14 +6,14 @@ import { join } from "node:path";
 import { applyEdits } from "../../../../scripts/verify/mutants/edit.ts";
 import type { Edit } from "../../../../scripts/verify/mutants/mutant.ts";
 import { readSources } from "../../../../scripts/verify/mutants/sources.ts";
-import { bundleSimulator } from "../../../../scripts/verify/sim/bundle.ts";
+import { type Bundle, bundleSimulator } from "../../../../scripts/verify/sim/bundle.ts";
 import { parse } from "../../../../scripts/verify/sim/command-line.ts";
 import { main } from "../../../../scripts/verify/sim/main.ts";
 import { propertyOf } from "../../../../scripts/verify/sim/property.ts";
 import { commandOf } from "../../../../sim/options/command.ts";
 
 const ROOT = join(import.meta.dirname, "../../../..");
-const SOURCES = readSources("core", "application", "sim");
+const SOURCES = readSources("core", "sim");
 
 /** Entries are acknowledged before they are durable (pitfall 26): every run shows this mistake. */
 const EARLY_ACKNOWLEDGEMENT: Edit = {
@@ -35,6 +35,13 @@ function inSeed(seed: number, code: string): Edit {
 	};
 }
 
+const bundles = new Map<string, Promise<Bundle>>();
+
+/** A bundle takes longer than most of these runs, so each is made once. */
+function bundleWith(edits: readonly Edit[]): Promise<Bundle> {
+	return bundles.getOrInsertComputed(JSON.stringify(edits), () => bundleSimulator(applyEdits(edits, SOURCES)));
+}
+
 /** Runs the command in this process. @returns what it printed, and its exit code */
 async function sim(parameters: string[], edits: readonly Edit[] = []): Promise<{ code: number; output: string }> {
 	const lines: string[] = [];
@@ -44,7 +51,7 @@ async function sim(parameters: string[], edits: readonly Edit[] = []): Promise<{
 	console.error = () => {};
 	process.stderr.write = () => true;
 	try {
-		const code = await main(["node", "sim", ...parameters], () => bundleSimulator(applyEdits(edits, SOURCES)));
+		const code = await main(["node", "sim", ...parameters], () => bundleWith(edits));
 		return { code, output: lines.join("\n") };
 	} finally {
 		console.log = log;
