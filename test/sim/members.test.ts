@@ -5,7 +5,8 @@ import { drawOptions } from "../../sim/options/options.ts";
 import { isMajority } from "../../sim/world/electorate.ts";
 import { reach, seedsUpTo } from "./reach.ts";
 
-const SEEDS = 80;
+/** The sweep of new seeds changes the members in a third of its runs. These only show that such runs do change them. */
+const SEEDS = 24;
 
 describe("members in the simulator", () => {
 	it(`join and leave within ${SEEDS} seeds, and nothing is lost`, () =>

@@ -1,5 +1,4 @@
 import assert from "node:assert/strict";
-import { FAULTS } from "../../sim/options/names.ts";
 import { drawOptions } from "../../sim/options/options.ts";
 import { simulate } from "../../sim/run/run.ts";
 import { reach, seedsUpTo } from "./reach.ts";
@@ -23,15 +22,6 @@ describe("runs of the simulator", () => {
 	it("give a leader twice the uptime of the boots that could not commit, also if their clocks have jumped", () => {
 		assert.doesNotThrow(() => simulate(drawOptions(296_794_212, { engines: true })));
 	});
-
-	it("have every fault within 150 seeds", () =>
-		reach(seedsUpTo(150), {}, (sum) => {
-			// If a fault never happened, the run shows nothing about it.
-			for (const fault of [...FAULTS, "lost answers"] as const)
-				assert.ok(sum(({ matrix }) => matrix.total(fault)) > 0, `${fault} never happened`);
-			const [committed, installed] = [sum((run) => run.committed), sum((run) => run.snapshotsInstalled)];
-			assert.ok(committed > 15_000 && installed > 0, `${committed} committed, ${installed} installed`);
-		}));
 
 	it("leave writes in doubt while sessions are scarce, if answers are lost", () => {
 		const runs = [1, 2, 3].map((seed) => simulate(drawOptions(seed, { only: ["lost answers"], nodes: 1 })));

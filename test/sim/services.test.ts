@@ -8,6 +8,7 @@ import { Ledger } from "../../sim/checks/ledger.ts";
 import { LocalReads } from "../../sim/checks/local-reads.ts";
 import type { Operation } from "../../sim/history/history.ts";
 import { CALM } from "../../sim/options/links.ts";
+import { FAULTS } from "../../sim/options/names.ts";
 import { drawOptions, type Overrides } from "../../sim/options/options.ts";
 import type { NodeQuestion } from "../../sim/world/client.ts";
 import { NO_SERVICES, type Services } from "../../sim/world/services.ts";
@@ -41,6 +42,16 @@ describe("services in the simulator", () => {
 			assert.equal(leaseReadsLate + leasesOutlived + staleHistories, 0);
 			assert.ok(sum.followerReads > 500 && sum.localReads > 500 && sum.leaseReads > 500, JSON.stringify(sum));
 			assert.ok(sum.transfersDone > 50 && sum.drainsDone > 50);
+		}));
+
+	// It stands here because it counts in the same runs as the test above.
+	it("meet every fault within 150 seeds", () =>
+		reach(seedsUpTo(150), {}, (sum) => {
+			// If a fault never happened, the run shows nothing about it.
+			for (const fault of [...FAULTS, "lost answers"] as const)
+				assert.ok(sum(({ matrix }) => matrix.total(fault)) > 0, `${fault} never happened`);
+			const [committed, installed] = [sum((run) => run.committed), sum((run) => run.snapshotsInstalled)];
+			assert.ok(committed > 15_000 && installed > 0, `${committed} committed, ${installed} installed`);
 		}));
 
 	it("show stale reads from leases when clocks err by more than allowed", () =>
