@@ -64,16 +64,8 @@ export class MixedCluster {
 		const key = join(cluster.folder, "key");
 		writeFileSync(key, randomBytes(32).toString("hex"), { mode: 0o600 });
 		if (hasKey) cluster.#named.push("--secret-file", key);
-		for (const id of IDS)
-			await done(build, [
-				"format",
-				...cluster.#member(id),
-				"--profile",
-				profile,
-				"--level",
-				`${level}`,
-				...cluster.#named,
-			]);
+		const words = ["--profile", profile, "--level", `${level}`, ...cluster.#named, ...(hasKey ? [] : ["--no-key"])];
+		for (const id of IDS) await done(build, ["format", ...cluster.#member(id), ...words]);
 		return cluster;
 	}
 
