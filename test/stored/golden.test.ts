@@ -12,6 +12,7 @@ import { readSecretFile } from "../../platform/node/files/secret-file.ts";
 import { ImageFlash } from "../../platform/node/member/image.ts";
 import { KEY } from "../firmware/board/bench.ts";
 import { runCommand } from "../host/cli/in-process.ts";
+import { useQuickTime } from "../quick-time.ts";
 import { Golden, Scratch } from "./golden.ts";
 import { BOUND, type Content, derivations, LoneMember, MAC, PEERS, RECOVERY, storeOf, type Texts } from "./samples.ts";
 
@@ -23,6 +24,7 @@ interface Recorded {
 
 for (const golden of Golden.all())
 	describe(`what ${golden.name} stored`, () => {
+		useQuickTime();
 		const scratch = new Scratch();
 		const key = (name: string) => golden.path(`${name}.key`);
 		const serve = (name: string, work: (lone: LoneMember) => Promise<void>) => {
