@@ -50,7 +50,10 @@ function describePrograms(): void {
 			// The command then does not pack its own package.
 			writeFileSync(join(project, `balsa-${LAST_RELEASE.version}.tgz`), "");
 			await done(await releasedBuild(), ["new", ...options, project]);
-			await passes(JSON.parse(readFileSync(join(project, "package.json"), "utf8")).scripts.test, project);
+			const { test } = JSON.parse(readFileSync(join(project, "package.json"), "utf8")).scripts;
+			// The project in JavaScript has the same program, and tries it under faults.
+			const skip = options.includes("--typescript") ? "--test-skip-pattern='random faults'" : "";
+			await passes(test.replace("--test", `--test ${skip}`), project);
 		});
 
 	for (const path of changedExamples(root))
