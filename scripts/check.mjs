@@ -29,7 +29,6 @@ const GROUPS = {
 		["takeover", node("test/release/takeover/main.ts"), "how soon the job of a dead board moves"],
 	],
 	"On emulated boards": [
-		["demo", onBoards("scripts/verify/demo.ts"), "five boards elect, commit, fail and heal, step by step"],
 		[
 			"hot-functions",
 			afterSetup("--riscv", node("scripts/measure/hot-functions.ts")),

@@ -40,7 +40,7 @@ describe("errors of five boards", () => {
 	before(async () => {
 		boards = await Boards.start("errors");
 		await boards.leader();
-		terminal = await Terminal.open(boards);
+		terminal = await Terminal.open(boards.cluster);
 	});
 	after(() => boards.remove());
 

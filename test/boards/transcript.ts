@@ -8,10 +8,10 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { chmodSync, mkdirSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
+import type { Cluster } from "../../host/emulator/cluster.ts";
 import { statePath } from "../../host/emulator/state.ts";
 import { ROOT } from "../../host/paths.ts";
 import { clusterIdText } from "../../platform/node/drivers/cluster-id.ts";
-import type { Boards } from "../../scripts/harness/boards/boards.ts";
 import { freePort } from "../../scripts/harness/ports.ts";
 
 interface Typed {
@@ -45,31 +45,31 @@ function escaped(text: string): string {
 	return text.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
 }
 
-/** Types commands for the boards of a test, in a folder of its own. */
+/** Types commands for the local cluster of a test, in a folder of its own. */
 export class Terminal {
 	readonly folder: string;
 	readonly #environment: NodeJS.ProcessEnv;
 
-	private constructor(boards: Boards, port: number) {
-		this.folder = join(boards.folder, "terminal");
+	private constructor(cluster: Cluster, port: number) {
+		this.folder = join(cluster.folder, "terminal");
 		const tools = join(this.folder, "bin");
 		mkdirSync(tools, { recursive: true });
 		writeFileSync(join(tools, "balsa"), `#!/bin/sh\nexec "${process.execPath}" "${ROOT}/host/cli/balsa.mjs" "$@"\n`);
 		chmodSync(join(tools, "balsa"), 0o755);
-		const state = boards.cluster.state();
+		const state = cluster.state();
 		this.#environment = {
 			...process.env,
 			ROOT,
 			CLUSTER: clusterIdText(state),
 			MEMBERS: state.members.map(({ address, id, port }) => `${id}=${address}:${port}`).join(","),
-			BALSA_STATE: statePath(boards.folder),
+			BALSA_STATE: statePath(cluster.folder),
 			PORT: String(port),
 			PATH: `${tools}${delimiter}${process.env["PATH"]}`,
 		};
 	}
 
-	static async open(boards: Boards): Promise<Terminal> {
-		return new Terminal(boards, await freePort());
+	static async open(cluster: Cluster): Promise<Terminal> {
+		return new Terminal(cluster, await freePort());
 	}
 
 	/** @returns what the command prints, and a last line with its exit code unless that is 0 */

@@ -154,7 +154,7 @@ const AUTOMATIC: readonly number[] = [commands.REGISTER, commands.CLOSE, command
 /** The commands that a program calls. */
 export const CALLED: readonly number[] = OPERATIONS.filter((operation) => !AUTOMATIC.includes(operation));
 /**
- * The commands that need a higher cluster level than the first. The lists of the releases and test/boards/commands.txt
+ * The commands that need a higher cluster level than the first. The lists of the releases and test/host/cli/commands.txt
  * name the other commands one by one, and take these from their samples.
  */
 export const LATER: readonly number[] = CALLED.filter((operation) => commands.COMMANDS[operation].level > 1);
