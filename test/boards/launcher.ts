@@ -55,7 +55,7 @@ export class Launcher extends Program {
 }
 
 /** @returns the board whose load at this pin is on, or 0, after checking that there never were two */
-export function driverIn(output: string, pin = 4, onLevel = "1"): number {
+function driverIn(output: string, pin = 4, onLevel = "1"): number {
 	const on = new Set<number>();
 	for (const [, id, level] of output.matchAll(new RegExp(` board (\\d): pin ${pin} is ([01])\n`, "g"))) {
 		if (level === onLevel) on.add(Number(id));

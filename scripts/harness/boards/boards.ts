@@ -50,8 +50,6 @@ export class Boards {
 	/** A client for questions; it writes nothing. */
 	client!: BalsaClient;
 	readonly consoles: Consoles;
-	/** The time from the start of the first process to the last board's first line. */
-	bootMs = 0;
 	readonly #clients: BalsaClient[] = [];
 
 	private constructor(cluster: Cluster, folder: string, consoles: Consoles) {
@@ -76,10 +74,8 @@ export class Boards {
 		const folder = ownFolder(name);
 		const consoles = new Consoles();
 		const say = (id: number, text: string) => consoles.hear(id, text);
-		const startMs = performance.now();
 		const cluster = await startLocalCluster(elf, { folder, hasKey, partitionBytes, say }, limits);
 		const boards = new Boards(cluster, folder, consoles);
-		boards.bootMs = performance.now() - startMs;
 		boards.client = await boards.open();
 		return boards;
 	}
@@ -227,7 +223,7 @@ function isSettled(statuses: Statuses, ids: readonly number[]): boolean {
 }
 
 /** @returns a short description of each member, for error messages */
-export function describe(statuses: Statuses): string {
+function describe(statuses: Statuses): string {
 	const words = [...statuses].map(([id, status]) => {
 		const { appliedIndex, commitIndex, lastIndex, leader, role, stateHash, term } = status;
 		const hash = stateHash?.toString(16) ?? "-";

@@ -1,4 +1,4 @@
-/** Shared by the commands with five boards: the demo and the soak. */
+/** The frame of a command with five boards. */
 import type { Command } from "commander";
 import { checkTools } from "../../../host/emulator/machines/emulator.ts";
 import { endingCode, onEnding } from "../../../host/system/ending.ts";
@@ -40,15 +40,4 @@ export async function runProgram<Options>(
 		else console.error(`FAILED: ${message}`);
 		process.exit(1);
 	}
-}
-
-/** @returns for example `1.25 s` */
-export function seconds(milliseconds: number): string {
-	return `${(milliseconds / 1000).toFixed(2)} s`;
-}
-
-/** @returns for example `1,000 writes`, `1 entry`, `2 entries` */
-export function plural(count: number, noun: string): string {
-	const many = noun.endsWith("y") ? `${noun.slice(0, -1)}ies` : `${noun}s`;
-	return `${count.toLocaleString("en-US")} ${count === 1 ? noun : many}`;
 }

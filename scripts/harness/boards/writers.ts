@@ -46,10 +46,6 @@ export class Writers {
 		return Math.round(Math.max(...this.#all.map((writer) => writer.slowestMs)));
 	}
 
-	forgetSlowest(): void {
-		for (const writer of this.#all) writer.slowestMs = 0;
-	}
-
 	onAcknowledged(told: () => void): void {
 		for (const writer of this.#all) writer.onAcknowledged = told;
 	}
