@@ -2,12 +2,12 @@
 import assert from "node:assert/strict";
 import { SENDERS } from "../../application/alerts/records.ts";
 import { LOOK_MS } from "../../application/runtime/runtime.ts";
-import { checkOut, inHistory } from "../release/builds.ts";
+import { scriptedNight } from "../site/aims.ts";
+import type { Operator } from "../site/operator.ts";
+import { drawLife } from "../site/plan.ts";
+import { runSite } from "../site/run.ts";
 import { LAST_RELEASE } from "../stored/releases.ts";
-import { scriptedNight } from "./aims.ts";
-import type { Operator } from "./operator.ts";
-import { drawLife } from "./plan.ts";
-import { runSite } from "./run.ts";
+import { checkOut, inHistory } from "./builds.ts";
 
 async function updateAndReturn({ stage, world }: Operator): Promise<void> {
 	const { boards } = stage;
@@ -84,18 +84,18 @@ describe("a site with boards of the last release", function () {
 
 	inHistory([LAST_RELEASE], () => {
 		for (const old of [[1], [2, 3]])
-			it(`loses no alarm in an update and a return during a seen alarm, from the old boards ${old} (needs git)`, async () => {
+			it(`loses no alarm in an update and a return during a seen alarm, from the old boards ${old}`, async () => {
 				const site = { old, remindMinutes: 1 };
 				const { failure } = await runSite(scriptedNight({}, site), { script: updateAndReturn });
 				assert.ok(!failure, failure?.report);
 			});
 
-		it('posts no "All is well" after a power cut, while a new leader lacks the report of an alarm (needs git)', async () => {
+		it('posts no "All is well" after a power cut, while a new leader lacks the report of an alarm', async () => {
 			const { failure } = await runSite(drawLife(920000004));
 			assert.ok(!failure, failure?.report);
 		});
 
-		it("cannot be made by `balsa adopt`, which works once all boards are flashed alike (needs git)", async () => {
+		it("cannot be made by `balsa adopt`, which works once all boards are flashed alike", async () => {
 			const site = scriptedNight({}, { old: [2], hasKey: true });
 			const { failure } = await runSite(site, { script: adoptMixed, onlyMeasures: true });
 			assert.ok(!failure, failure?.report);
