@@ -1,7 +1,11 @@
 /** Boards with the real firmware of the last release share a site with today's. The site's promises are checked meanwhile. */
 import assert from "node:assert/strict";
+import { cpSync, mkdtempDisposableSync, readFileSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { SENDERS } from "../../application/alerts/records.ts";
 import { LOOK_MS } from "../../application/runtime/runtime.ts";
+import { ROOT } from "../../host/paths.ts";
 import { scriptedNight } from "../site/aims.ts";
 import type { Operator } from "../site/operator.ts";
 import { drawLife } from "../site/plan.ts";
@@ -70,9 +74,21 @@ async function updateAndReturn({ stage, world }: Operator): Promise<void> {
 	);
 }
 
+/** Writes today's firmware with one level less, because the previous release may speak all of today's. */
+function writeOlderFirmware(root: string): void {
+	for (const name of ["application", "core", "firmware", "platform"])
+		cpSync(join(ROOT, name), join(root, name), { recursive: true });
+	const path = join(root, "core/level.ts");
+	writeFileSync(path, readFileSync(path, "utf8").replace(/(?<=(BASE|HIGHEST)_LEVEL = )\d+/g, "$& - 1"));
+}
+
 async function adoptMixed(operator: Operator): Promise<void> {
 	const { all } = operator.stage.boards;
+	using older = mkdtempDisposableSync(join(tmpdir(), "balsa-older-"));
+	writeOlderFirmware(older.path);
 	for (const board of all) operator.renew(board);
+	all[1].sources = older.path;
+	all[1].powerOn();
 	await assert.rejects(operator.adopt(all), /OLDER_FIRMWARE: \/simulated\/tty2: /);
 	all[1].sources = undefined;
 	all[1].powerOn();
@@ -95,8 +111,8 @@ describe("a site with boards of the last release", function () {
 			assert.ok(!failure, failure?.report);
 		});
 
-		it("cannot be made by `balsa adopt`, which works once all boards are flashed alike", async () => {
-			const site = scriptedNight({}, { old: [2], hasKey: true });
+		it("is refused by `balsa adopt` if those have fewer levels, until all boards are flashed alike", async () => {
+			const site = scriptedNight({}, { hasKey: true });
 			const { failure } = await runSite(site, { script: adoptMixed, onlyMeasures: true });
 			assert.ok(!failure, failure?.report);
 		});

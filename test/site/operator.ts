@@ -108,7 +108,7 @@ export class Operator {
 		chip.flash.bytes.fill(0xff);
 		chip.nvs.clear();
 		this.world.loseBoard(board.id);
-		chip.config = { clusterLevel: this.#first["clusterLevel"], sparePath: this.world.plan.spareChannel ? "1" : "0" };
+		chip.config = { sparePath: this.world.plan.spareChannel ? "1" : "0" };
 		Object.assign(chip, { host, mac: `240ac4000${String(host).padStart(3, "0")}` });
 		board.powerOn();
 	}

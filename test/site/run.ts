@@ -112,11 +112,8 @@ function optionsOf(
 		expectedErrors: /on purpose/,
 		wire(board: Board) {
 			board.sources = old?.includes(board.id) ? world.oldSources : sources;
-			// Only 0.8.0 reads this, when it formats a board.
-			board.chip.config["clusterLevel"] = String(LAST_RELEASE.level);
 			if (world.plan.mixer) world.images.set(board, new Images(board, sources));
-			if (age || (old && !old.includes(board.id)))
-				format(board, old || sources ? LAST_RELEASE.level : HIGHEST_LEVEL, age);
+			if (age || old || sources) format(board, old || sources ? LAST_RELEASE.level : HIGHEST_LEVEL, age);
 		},
 		model(all) {
 			world.step(all);
