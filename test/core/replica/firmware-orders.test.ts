@@ -1,4 +1,4 @@
-/** A whole node takes the orders of an update from a client. test/boards/update.test.ts has real slots. */
+/** A whole node takes the orders of an update from a client. test/boards/update has real slots. */
 import assert from "node:assert/strict";
 import { Client } from "../../../core/client/client.ts";
 import { BOARD_CLIENT_LIMITS } from "../../../core/client/limits.ts";

@@ -1,4 +1,4 @@
-/** What `balsa page` blames if the boards refuse its link. test/boards/owner.test.ts has boards that serve the page. */
+/** What `balsa page` blames if the boards refuse its link. test/boards/site has boards that serve the page. */
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";

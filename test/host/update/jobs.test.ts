@@ -1,4 +1,4 @@
-/** How an update judges whether the jobs start. test/boards/application.test.ts has the same on emulated boards. */
+/** How an update judges whether the jobs start. test/boards/update has an update of emulated boards. */
 import assert from "node:assert/strict";
 import type { ClusterError } from "../../../application/runtime/errors.ts";
 import { NO_LEADER, VALUE_TOO_LARGE } from "../../../core/reasons.ts";

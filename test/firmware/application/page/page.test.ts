@@ -1,4 +1,4 @@
-/** The page that simulated boards serve. test/boards/page.test.ts has the browser, and the driver on lwIP. */
+/** The page that simulated boards serve. test/boards/site has the browser, and the driver on lwIP. */
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

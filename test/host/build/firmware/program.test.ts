@@ -1,4 +1,4 @@
-/** A user's program as a module of the emulated board. test/boards/application.test.ts runs one there. */
+/** A user's program as a module of the emulated board. test/boards/update runs one there. */
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
