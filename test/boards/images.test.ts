@@ -30,6 +30,14 @@ const PRINTS = {
 	"moddable/led": { line: /^chip: pin 2/m, journal: { profile: "A", hasKey: false } },
 };
 
+/** Every pump has all of them, and runs one. Programs with the same names share their compact code, which saves a compilation. */
+const FLAWS = {
+	leak: "let last; Clock.repeat(() => (last = { last }), 5000);",
+	buffer: "Clock.set(() => { const held = new ArrayBuffer(8000); Clock.set(() => held, 5); }, 20_300);",
+	readings: "new Float32Array(86_400);",
+	failure: "return new Cluster().ready().then(() => sensor.read());",
+};
+
 describe("the image for a chip", () => {
 	let folder = "";
 	before(() => {
@@ -50,11 +58,12 @@ describe("the image for a chip", () => {
 		return spawnSync(BALSA, ["esp32", "memory", "--minutes", "1", ...options], { cwd, env, encoding: "utf8" });
 	}
 
-	/** @returns a project with the pump, whose `main` begins with these statements */
-	function pumpWith(statements: string): string {
+	/** @returns a project with the pump, whose `main` begins with this flaw */
+	function pumpWith(flaw: keyof typeof FLAWS): string {
+		const cases = Object.entries(FLAWS).map(([name, code]) => `if (FLAW === "flaw ${name}") { ${code} }`);
 		const project = writeProject(folder, "pump");
-		const main = readFileSync(join(project, "main.js"), "utf8").replace("main() {", `main() { ${statements}`);
-		writeFileSync(join(project, "main.js"), `${main}import Clock from "timer";`);
+		const main = readFileSync(join(project, "main.js"), "utf8").replace("main() {", `main() { ${cases.join(" ")}`);
+		writeFileSync(join(project, "main.js"), `${main}import Clock from "timer"; let FLAW = "flaw ${flaw}";`);
 		return project;
 	}
 
@@ -86,7 +95,7 @@ describe("the image for a chip", () => {
 		});
 
 	it("of a pump that leaks runs, and gets a warning with the rate", () => {
-		const { status, stderr, stdout } = memory(pumpWith("let last; Clock.repeat(() => (last = { last }), 5000);"));
+		const { status, stderr, stdout } = memory(pumpWith("leak"));
 		assert.match(`${status} ${stderr}`, /^0 .*simulated 1 of 1 minutes.*MEMORY_SHRINKS/s);
 		assert.match(stdout, /pin 4 went on/);
 		// An object with one property takes two slots.
@@ -94,18 +103,17 @@ describe("the image for a chip", () => {
 	});
 
 	it("of a pump that holds a buffer for a few milliseconds is charged for it", () => {
-		const holding = "Clock.set(() => { const held = new ArrayBuffer(8000); Clock.set(() => held, 5); }, 20_300);";
-		const { stdout } = memory(pumpWith(holding), "--json");
+		const { stdout } = memory(pumpWith("buffer"), "--json");
 		assert.ok(JSON.parse(stdout).freeChunkBytes < 8000, stdout);
 	});
 
 	it("of a pump with a day of readings does not fit", () => {
-		const { status, stderr } = memory(pumpWith("new Float32Array(86_400);"));
+		const { status, stderr } = memory(pumpWith("readings"));
 		assert.match(`${status} ${stderr}`, /^1 .*OUT_OF_MEMORY: .*main\.js:\d/s);
 	});
 
 	it("of a pump whose main has failed gets no figure, although the board goes on", () => {
-		const { status, stderr } = memory(pumpWith("return new Cluster().ready().then(() => sensor.read());"));
+		const { status, stderr } = memory(pumpWith("failure"));
 		assert.match(`${status} ${stderr}`, /^1 .*CRASHED: .*ReferenceError: .*sensor/s);
 	});
 
