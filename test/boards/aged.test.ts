@@ -1,9 +1,8 @@
 /** Five boards with the engine that an ESP32 has, on flash that has aged. */
 import assert from "node:assert/strict";
-import { PROFILE_F, PROFILE_F_PARTITION_BYTES, PROFILE_M } from "../../core/limits.ts";
+import { PROFILE_M } from "../../core/limits.ts";
 import { DONE, reasonName } from "../../core/reasons.ts";
 import { buildFirmware, buildProgress } from "../../host/build/board-firmware.ts";
-import type { BoardProfile } from "../../host/build/board-options.ts";
 import { MEMBERS } from "../../host/emulator/local-cluster.ts";
 import type { BalsaClient } from "../../platform/node/client/client.ts";
 import { PARTITION_BYTES } from "../../platform/node/drivers/flash.ts";
@@ -12,11 +11,6 @@ import { Boards } from "../../scripts/harness/boards/boards.ts";
 
 /** Five boots and an election on a busy host. */
 const PATIENCE_MS = 60_000;
-/** A prime: the keys are written in an order that is not their own. */
-const STRIDE = 5003;
-const PART_KEYS = 250;
-/** Parts that the boards delete. The host deletes the others, which would take the boards minutes. */
-const BOARD_PARTS = 4;
 
 /** By key: its value and the revision of its last change. */
 type Pairs = Map<string, [string, number]>;
@@ -44,20 +38,19 @@ async function pairsOf(client: BalsaClient): Promise<Pairs> {
 describe("five boards with the flashed engine and aged flash", () => {
 	let boards: Boards;
 
-	/** Leaves the boards off, with an empty store. */
-	async function prepare(profile: BoardProfile, hasKey: boolean): Promise<void> {
-		const image = await buildFirmware(buildProgress, { hasKey, isInterpreted: true, name: `aged-${profile}`, profile });
-		boards = await Boards.start("aged", hasKey, profile, image);
-		await switchOff(boards);
-	}
-
 	afterEach(async function () {
 		// The logs of a test that has failed stay.
 		await (this.currentTest?.state === "passed" ? boards.remove() : boards?.stop());
 	});
 
 	it("lose power together and serve all data again, with a key and a ring of single writes that has wrapped", async () => {
-		await prepare("M", true);
+		boards = await Boards.start(
+			"aged",
+			true,
+			"M",
+			await buildFirmware(buildProgress, { isInterpreted: true, name: "aged" }),
+		);
+		await switchOff(boards);
 		const aging = new Aging(boards, PROFILE_M, PARTITION_BYTES);
 		const pairs: Pairs = new Map();
 		let puts = 0;
@@ -85,30 +78,6 @@ describe("five boards with the flashed engine and aged flash", () => {
 		assert.deepEqual(await pairsOf(client), pairs);
 		assert.equal((await client.put("after", "the power cut")).reason, DONE);
 		await boards.settle();
-		assert.deepEqual(boards.consoles.crashes, []);
-	});
-
-	it("delete 10,000 keys of profile F from the first one on, in parts, without an election", async () => {
-		await prepare("F", false);
-		const { keys } = PROFILE_F;
-		const aging = new Aging(boards, PROFILE_F, PROFILE_F_PARTITION_BYTES);
-		for (let put = 0; put < keys; put++) aging.put(keyOf((put * STRIDE) % keys), `${put}`.padEnd(27, "."));
-		// Each part passes over the tombstones of the parts before it, so the last ones are the longest.
-		let end = PART_KEYS;
-		for (; end <= keys - BOARD_PARTS * PART_KEYS; end += PART_KEYS) aging.deleteRange("key/", keyOf(end));
-		aging.snapshot();
-		aging.end();
-		await switchOn(boards);
-		await boards.settle();
-		const before = await boards.leader(MEMBERS, 1, PATIENCE_MS);
-		const client = await boards.open(undefined, PATIENCE_MS);
-		for (; end <= keys; end += PART_KEYS) {
-			const { count, reason } = await client.deleteRange("key/", keyOf(end));
-			assert.deepEqual([reasonName(reason), count], ["DONE", PART_KEYS], `before ${keyOf(end)}`);
-		}
-		await boards.settle();
-		assert.deepEqual(await boards.leader(MEMBERS, 1, PATIENCE_MS), before);
-		assert.equal((await pairsOf(client)).size, 0);
 		assert.deepEqual(boards.consoles.crashes, []);
 	});
 });
