@@ -61,7 +61,7 @@ describe("the examples in docstrings", () => {
 
 	before(() => {
 		folder = mkdtempSync(join(tmpdir(), "balsa-examples-"));
-		// The guide is written for a new project. test/host/cli/new.test.ts checks that this is its manifest.
+		// The guide is written for a new project. test/host/cli/quick/new.test.ts checks that this is its manifest.
 		const [, shown] = /```json\n(.*?)```/s.exec(page("application.md")) ?? assert.fail();
 		writeFileSync(join(folder, "manifest.json"), shown);
 		copyFileSync(join(ROOT, "examples/pump/main.js"), join(folder, "main.js"));

@@ -1,6 +1,16 @@
 /** Runs the scenarios and the tests as programs; each is a child process with mocha. */
 import { createHash } from "node:crypto";
-import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+	cpSync,
+	existsSync,
+	globSync,
+	mkdirSync,
+	readdirSync,
+	readFileSync,
+	rmSync,
+	symlinkSync,
+	writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import { run, type ToolResult } from "../../../host/system/process.ts";
 import { type Bundle, bundle, runBundle } from "./bundle.ts";
@@ -36,9 +46,7 @@ export interface TestProgram {
 }
 
 function filesIn(folder: string): string[] {
-	return readdirSync(join(ROOT, "test/core", folder))
-		.filter((name) => name.endsWith(".test.ts"))
-		.map((name) => `test/core/${folder}/${name}`)
+	return globSync(`test/core/${folder}/{,slow/}*.test.ts`, { cwd: ROOT })
 		.filter((name) => name !== SCENARIOS)
 		.sort();
 }

@@ -51,7 +51,7 @@ export const QUICK: readonly Stage[] = [
 		step("tests", "the core, the application layer, and the main paths of the other parts", [
 			// With a tenth of the random cases (test/cases.ts).
 			...["env", "BALSA_QUICK=1"],
-			...mocha(JOBS + 1, [...testsIn(["**/quick"]), ...testsIn(["core", "application"])], "root|git|Linux"),
+			...mocha(JOBS, [...testsIn(["**/quick"]), ...testsIn(["core", "application"], ["**/slow"])], "root|git|Linux"),
 		]),
 	],
 	[step("seeds", "30 seeds of the simulator", node("scripts/verify/sim.ts --seeds 30"))],

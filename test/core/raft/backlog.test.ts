@@ -1,4 +1,4 @@
-/** A follower that applies slowly. test/core/replica/catch-up.test.ts has whole nodes. */
+/** A follower that applies slowly. test/core/replica/slow/catch-up.test.ts has whole nodes. */
 import assert from "node:assert/strict";
 import { DONE } from "../../../core/reasons.ts";
 import { World } from "./world.ts";

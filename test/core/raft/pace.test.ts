@@ -1,4 +1,4 @@
-/** The leader's help for a member that is behind, heartbeat by heartbeat. test/core/replica/catch-up.test.ts has whole nodes. */
+/** The leader's help for a member that is behind, heartbeat by heartbeat. test/core/replica/slow/catch-up.test.ts has whole nodes. */
 import assert from "node:assert/strict";
 import { INDEX_LAST } from "../../../core/raft/data/claims.ts";
 import { APPEND_REQUEST } from "../../../core/raft/data/messages.ts";

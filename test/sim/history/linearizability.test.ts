@@ -346,7 +346,7 @@ describe("sim/history/linearizability", () => {
 		const history = wrongFirstGuess(clearing);
 		assert.equal(judge(history, 0, 1000).verdict, "undecided");
 		assert.equal(judge(history, 0, 1_000_000).verdict, "linearizable");
-	}).timeout(60_000);
+	});
 
 	it("reports an undecided history, not a correct one, if the search takes too long", () => {
 		// 40 unknown writes to 40 keys can happen in any subset, and no subset explains the version at the end.

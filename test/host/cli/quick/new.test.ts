@@ -1,0 +1,93 @@
+/** What `balsa new` leaves alone. test/boards/install.test.ts runs a whole project. */
+import assert from "node:assert/strict";
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { ROOT, VERSION } from "../../../../host/paths.ts";
+import { NEW } from "../../../../scripts/build/package/projects.ts";
+import { runCommand } from "../in-process.ts";
+
+describe("balsa new", () => {
+	let folder: string;
+	const read = (file: string, where = folder) => readFileSync(join(where, file), "utf8");
+	beforeEach(() => {
+		folder = mkdtempSync(join(tmpdir(), "balsa-new-"));
+	});
+	afterEach(() => rmSync(folder, { recursive: true }));
+
+	it("writes nothing into a folder that has a program", async () => {
+		writeFileSync(join(folder, "manifest.json"), "existing");
+		const { code, error } = await runCommand(["new", folder]);
+		assert.match(error, /EXISTS: .* has manifest.json already/);
+		assert.deepEqual([code, readdirSync(folder), read("manifest.json")], [1, ["manifest.json"], "existing"]);
+		assert.match((await runCommand(["new", join(folder, "manifest.json")])).error, /NO_FOLDER/);
+	});
+
+	it("keeps the files and the Balsa that a project has", async () => {
+		mkdirSync(join(folder, "node_modules/balsa"), { recursive: true });
+		for (const file of ["package.json", ".gitignore"]) writeFileSync(join(folder, file), "existing");
+		const { out } = await runCommand(["new", folder]);
+		assert.match(
+			out,
+			/^wrote main.js, main.test.mjs, manifest.json, jsconfig.json\. .*\n.*--save-dev.*\n {2}node --test main.test.mjs\n/,
+		);
+		assert.deepEqual([read("package.json"), read(".gitignore")], ["existing", "existing"]);
+		assert.equal(read("main.js").replace(/\n\/\/ .*`servePage`.*\n$/, ""), read("examples/pump/main.js", ROOT));
+		assert.match(read("main.js"), /"balsa\/page"/);
+	});
+
+	it("names the package beside the project, and the compiler that Balsa is checked with", async () => {
+		writeFileSync(join(folder, `balsa-${VERSION}.tgz`), "existing");
+		await runCommand(["new", folder]);
+		const { dependencies, devDependencies } = JSON.parse(read("package.json"));
+		assert.equal(read(dependencies.balsa.replace("file:", "")), "existing");
+		for (const tool of ["typescript", "@moddable/typings"])
+			assert.equal(devDependencies[tool], JSON.parse(read("package.json", ROOT)).devDependencies[tool]);
+	});
+
+	it("keeps the guide's rehearsal out of commits, because its folder holds a cluster key", async () => {
+		writeFileSync(join(folder, `balsa-${VERSION}.tgz`), "existing");
+		await runCommand(["new", folder]);
+		const [, rehearsal] = /balsa start --folder (\S+) --blank/.exec(read("docs/esp32.md", ROOT)) ?? [];
+		assert.ok(read(".gitignore").split("\n").includes(`/${rehearsal}/`));
+	});
+
+	it("gives each project the spare path, and a whole site one manifest and no pools", async () => {
+		writeFileSync(join(folder, `balsa-${VERSION}.tgz`), "existing");
+		await runCommand(["new", folder, "--site"]);
+		const { config, creation, include } = JSON.parse(read("manifest.json"));
+		assert.deepEqual(include, ["./node_modules/balsa/manifest-application.json"]);
+		assert.deepEqual([config.sparePath, creation], ["1", undefined]);
+		assert.match(read("main.test.mjs"), /well is dry.*router is off/s);
+		assert.match(read("main.js"), /remindMinutes: 15/);
+	});
+
+	it("writes the manifest that the guide shows, and a test with all faults", async () => {
+		writeFileSync(join(folder, `balsa-${VERSION}.tgz`), "existing");
+		await runCommand(["new", folder]);
+		const [, shown] = /```json\n(.*?)```/s.exec(read("docs/application.md", ROOT)) ?? [];
+		assert.deepEqual({ ...JSON.parse(read("manifest.json")), build: { NAME: "pump" } }, JSON.parse(shown));
+		assert.match(read("main.test.mjs"), /tryFaults\(/);
+		assert.doesNotMatch(read("main.test.mjs"), /thorough:|strict:/);
+	});
+
+	it("lists each file of a whole site that it has written", async () => {
+		writeFileSync(join(folder, `balsa-${VERSION}.tgz`), "existing");
+		const { out } = await runCommand(["new", folder, "--site"]);
+		const [, listed] = /^wrote (.*)\. Next/.exec(out) ?? assert.fail(out);
+		assert.deepEqual([...listed.split(", "), `balsa-${VERSION}.tgz`].sort(), readdirSync(folder).sort());
+	});
+
+	it("has each combination of its options among the projects that are checked with the SDK", async () => {
+		const options = (await runCommand(["new", "--help"])).out.match(/(?<=^ {2})--\w+/gm) ?? [];
+		const all = options
+			.sort()
+			.reduce((lines, word) => lines.flatMap((line) => [line, [...line, word]]), [[]] as string[][]);
+		assert.deepEqual(Object.values(NEW).sort(), all.sort());
+	});
+
+	it("writes no main.ts beside a main.js", async () => {
+		writeFileSync(join(folder, "main.js"), "existing");
+		assert.match((await runCommand(["new", folder, "--typescript"])).error, /EXISTS: .* has main.js already/);
+	});
+});
