@@ -2,7 +2,7 @@
 import { Refusal } from "../../../platform/node/refusal.ts";
 
 /** What a board prints before it restarts, and the stack below it (host/emulator/application-lines.ts). */
-const CRASH = /^(uncaught exception|engine: )/;
+const CRASH = /^(uncaught exception|engine: |fault: )/;
 const FRAME = /^at /;
 
 export class Crashes {

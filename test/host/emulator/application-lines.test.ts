@@ -57,6 +57,12 @@ describe("the console of a board with an application", () => {
 		}
 		assert.throws(() => crashes.check(5), /PROGRAM_CRASHES: .*Error: dry\n {2}at main \(\.\/main\.js:2\)\nCorrect/s);
 	});
+
+	it("counts a fault of the processor as a crash", () => {
+		const crashes = new Crashes();
+		for (const id of [1, 2, 1, 2]) crashes.hear(id, "fault: unexpected interrupt");
+		assert.throws(() => crashes.check(3), /PROGRAM_CRASHES: .*fault: unexpected interrupt/s);
+	});
 });
 
 describe("an output that is active low", () => {
