@@ -36,7 +36,8 @@ export function testsIn(folders: readonly string[], without: readonly string[] =
 /** No test may skip itself, so one that needs more says so in its title. @param lacking such as "root|git" */
 function mocha(jobs: number, files: readonly string[], lacking = process.getuid?.() === 0 ? "" : "root"): string[] {
 	const filter = lacking === "" ? [] : ["--invert", `--grep=\\(needs (${lacking})\\)`];
-	return tool("mocha", "--reporter=list", "--forbid-pending", "--parallel", `--jobs=${jobs}`, ...filter, ...files);
+	const workers = jobs > 1 ? ["--parallel", `--jobs=${jobs}`] : [];
+	return tool("mocha", "--reporter=list", "--forbid-pending", ...workers, ...filter, ...files);
 }
 
 /** @param skipped seeds of the other steps, because an option changes only a part of what a seed draws */
