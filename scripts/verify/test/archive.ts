@@ -19,11 +19,14 @@ const MADE = ["node_modules", "build/vendor", "build/objects"].filter((path) => 
 /** These variables lead to this checkout, or to the folders of its user. */
 const OF_THIS_USER = /^(npm_|XDG_|INIT_CWD$|MODDABLE$)/;
 
+/** Another step may be compiling an object, whose temporary file vanishes during the copy. */
+const isWhole = (path: string): boolean => !path.endsWith(".tmp");
+
 const home = mkdtempSync(join(tmpdir(), "ba-"));
 process.on("exit", () => rmSync(home, { recursive: true, force: true, maxRetries: 5 }));
 const cwd = join(home, "balsa");
 for (const path of [...projectFiles(), ...MADE])
-	cpSync(join(ROOT, path), join(cwd, path), { recursive: true, verbatimSymlinks: true });
+	cpSync(join(ROOT, path), join(cwd, path), { recursive: true, verbatimSymlinks: true, filter: isWhole });
 const TMPDIR = join(home, "t").padEnd(TMPDIR_LENGTH_ON_MACOS, "t");
 mkdirSync(join(home, "private"));
 symlinkSync("private", TMPDIR);
