@@ -20,7 +20,7 @@ describe("the dependencies", () => {
 		const programs = Object.values<string>(scripts).flatMap((line) => /--boards .* (\S+\.ts)$/.exec(line)?.[1] ?? []);
 		const checks = readFileSync(join(ROOT, "scripts/check.mjs"), "utf8");
 		programs.push(...(checks.match(/(?<=onBoards\("|--boards .* )[\w/-]+\.ts/g) ?? []));
-		for (const name of ["start/start", "verify/demo"]) assert.ok(programs.includes(`scripts/${name}.ts`), name);
+		for (const name of ["start/start", "verify/soak"]) assert.ok(programs.includes(`scripts/${name}.ts`), name);
 		const { metafile } = await build({
 			entryPoints: [...programs, ...OF_THE_COMMAND],
 			absWorkingDir: ROOT,

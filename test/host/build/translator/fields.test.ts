@@ -64,7 +64,7 @@ describe("the fields of the core's classes, which the plain image assigns", () =
 			if (!/(?<!\.d)\.ts$/.test(file)) continue;
 			const tree = parse(readFileSync(join(ROOT, folder, file), "utf8"), {
 				sourceType: "module",
-				sourceFilename: file.split("/")[0],
+				sourceFilename: folder === "application" ? folder : file.split("/")[0],
 				plugins: ["typescript"],
 			});
 			traverseFast(tree, (node) => void (isClass(node) && found.push(node)));
