@@ -16,6 +16,7 @@ const OF_OTHERS = /^ProcessWrap|^FSReq|^GetAddrInfo/;
 const REAL = { setTimeout, setInterval, clearTimeout, clearInterval };
 const realSleep = promises.setTimeout;
 const realNow = performance.now.bind(performance);
+const realOrigin = performance.timeOrigin;
 /** It outlasts a suite, because that clock must never go back. */
 let skippedMs = 0;
 
@@ -86,6 +87,8 @@ function start(): () => void {
 	const clear = timers.clear.bind(timers);
 	const [setTimeout, setInterval] = [false, true].map((repeats) => timers.set.bind(timers, repeats));
 	performance.now = () => realNow() + skippedMs;
+	// The sum of both is the time of day, also in later suites of this process.
+	Object.defineProperty(performance, "timeOrigin", { get: () => realOrigin - skippedMs, configurable: true });
 	install({ setTimeout, setInterval, clearTimeout: clear, clearInterval: clear }, sleep);
 	return () => {
 		REAL.clearInterval(ticker);
