@@ -102,7 +102,7 @@ export const ALL: readonly Stage[] = [
 	],
 	// Many of these tests wait for real timers, so more of them run than there are processors.
 	[
-		step("boards", "the tests on emulated boards", mocha(Math.ceil(JOBS / 2), testsIn(["boards"], ["boards/alone"]))),
+		step("boards", "the tests on emulated boards", mocha(JOBS, testsIn(["boards"], ["boards/alone"]))),
 		step("tests", "all other tests", mocha(JOBS, testsIn(["."], ["boards", COVERED]))),
 	],
 	[step("alone", "the tests on emulated boards that need a quiet machine", mocha(1, testsIn(["boards/alone"])))],
