@@ -57,6 +57,9 @@ static int32_t utf8FromString(uint8_t *target, uint32_t room, const uint8_t *at,
 {
 	uint32_t length = 0, byte;
 
+	/* Most text is ASCII, which a call without room only counts. */
+	if (room == 0)
+		for (; (int8_t)*at > 0; at++) length++;
 	while ((byte = *at++) != 0) {
 		if (byte == 0xc0 && at[0] == 0x80)
 			byte = 0, at++;
