@@ -75,7 +75,9 @@ describe("an installed Balsa", function () {
 		const project = join(folder, name);
 		mkdirSync(project);
 		await run(project, ["npm", "install", "--prefix", project, "--no-audit", what], environment);
-		const entryPoints = readdirSync(join(ROOT, "firmware/manifests"));
+		const entryPoints = ["application", "application-m", "application-f", "client", "library", "lsm"].map(
+			(name) => `manifest-${name}.json`,
+		);
 		const lacking = [...(await filesOf(...MODDABLE)), ...entryPoints].filter(
 			(path) => !existsSync(join(project, "node_modules/balsa", path)),
 		);
