@@ -30,11 +30,6 @@ const GROUPS = {
 	],
 	"On emulated boards": [
 		[
-			"hot-functions",
-			afterSetup("--riscv", node("scripts/measure/hot-functions.ts")),
-			"where a board spends its instructions",
-		],
-		[
 			"soak",
 			onBoards("scripts/verify/soak.ts"),
 			"boards under load lose nothing in power cuts, floods, updates and changes of members",

@@ -5,7 +5,6 @@
 import { spawnSync } from "node:child_process";
 import { buildBoard } from "../../host/build/emulated/build.ts";
 import { EmulatedBoard } from "../../host/build/emulated/emulator.ts";
-import { withSdk } from "../../host/build/moddable/build.ts";
 import { WIDE_MEMORY } from "../../host/build/toolchain/memory.ts";
 import { CORTEX_M, type Processor, RISCV } from "../../host/build/toolchain/processors.ts";
 import { ROOT } from "../../host/paths.ts";
@@ -15,8 +14,7 @@ import { WORST_CASES } from "../../sim/bench/aging.ts";
 import { SHAPES } from "../../sim/bench/run.ts";
 import { measureWear, WEAR_LOADS } from "../../sim/bench/wear.ts";
 import { buildBounds, countBounds } from "./bounds.ts";
-import { countGarbage } from "./chip/garbage.ts";
-import { IMAGES, measureImage } from "./chip/measure.ts";
+import { IMAGES } from "./chip/measure.ts";
 import { startBoards, startProcesses } from "./cluster/balsa-subjects.ts";
 import { compareClusters } from "./cluster/compare.ts";
 import { startEtcd } from "./cluster/etcd-subject.ts";
@@ -52,11 +50,6 @@ async function printBounds(processor: Processor): Promise<void> {
 	}
 }
 
-async function printChips(): Promise<void> {
-	for (const [image, how] of Object.entries(IMAGES))
-		for (const load of (await measureImage(how)).loads) print({ bench: "chip", image, nodes: 5, ...load });
-}
-
 async function printProgram(): Promise<void> {
 	const image = await buildProgram();
 	for (const suite of SUITES)
@@ -69,18 +62,16 @@ async function printClusters(members: number, rounds: number): Promise<void> {
 	await compareClusters([startBoards], plan, console.log);
 }
 
-type Choice = "bounds" | "chips" | "cluster" | "garbage" | "program" | "wear";
+type Choice = "bounds" | "cluster" | "program" | "wear";
 
 const command = npmCommand(
 	"bench",
 	"Prints what an entry costs five nodes, as a line of JSON for each image and size of a batch. Messages are UDP datagrams between nodes, wire bytes are their payload, and body bytes are the payload without frame and tag. An option chooses another benchmark.",
 )
 	.option("--bounds", "count the worst boots and turns on aged flash; takes some minutes")
-	.option("--chips", "model the time of a put, a get and an idle second on each chip")
 	.option("--cluster", "print tables of what a client feels: with processes beside those of etcd, and with five boards")
 	.option("--members <n>", "with --cluster: number of processes of each kind", integer(3, 7), 5)
 	.option("--rounds <n>", "with --cluster: runs of each load, of which the best counts", integer(1, 100), 5)
-	.option("--garbage", "count what 10,000 writes allocate in the engine of the SDK that $MODDABLE names")
 	.option(
 		"--program",
 		"measure each call and recipe, the page and the idle examples: instructions, longest turn and stack",
@@ -89,9 +80,8 @@ const command = npmCommand(
 const options = command.parse().opts<Partial<Record<Choice, true>> & { members: number; rounds: number }>();
 
 if (options.cluster) await printClusters(options.members, options.rounds);
-else if (options.garbage) process.exitCode = await withSdk(countGarbage);
 else if (options.wear) for (const load of WEAR_LOADS) console.log(measureWear(load));
 else if (options.bounds) await printBounds(countingProcessor());
-else if (!options.chips && !options.program) await printEntries(countingProcessor());
+else if (!options.program) await printEntries(countingProcessor());
 else if (countingProcessor() !== RISCV) command.error("error: this benchmark needs the tools for RV32IMC");
-else await (options.chips ? printChips() : printProgram());
+else await printProgram();

@@ -2,14 +2,11 @@
  * A plugin of QEMU. It counts the processor's instructions, and sends each fetch and load from its flash through caches.
  * Its arguments are, in this order:
  *
- *   out=FILE  mark=ADDRESS  rom=START:END  compact=START:END  code=SETS:WAYS  [data=SETS:WAYS]  code=…
+ *   out=FILE  mark=ADDRESS  rom=START:END  code=SETS:WAYS  [data=SETS:WAYS]  code=…
  *
  * The flash begins with the ROM, which needs no cache. Each `code` begins a chip, and a `data` gives that chip a second
- * cache. Whenever the processor reaches the mark, the plugin writes what it has counted since the mark before:
- *
- *   at ADDRESS INSTRUCTIONS MISSES    for blocks of machine code, and for data; the misses are those of the first chip
- *   for OFFSET INSTRUCTIONS MISSES    the same again, by the byte of the compact code that was read last
- *   mark INSTRUCTIONS IN_ROM MISSES…  the sums, with the misses of each chip
+ * cache. Whenever the processor reaches the mark, the plugin writes a line with what it has counted since the mark before:
+ * the instructions, and the misses of each chip.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -49,13 +46,8 @@ struct Block {
 	uint32_t start, end, instructions, isMark;
 };
 
-/* By offset in the flash, and in the compact code. */
-static struct Tally {
-	uint32_t instructions, misses;
-} inFlash[FLASH_BYTES], inCompact[FLASH_BYTES], *running = inCompact;
-
 static unsigned chipCount, marks;
-static uint64_t instructions, inRom, mark, flash, romEnd, compactStart, compactEnd;
+static uint64_t instructions, mark, flash, romEnd;
 static FILE *out;
 
 static inline int misses(const struct Cache *cache, uint32_t line)
@@ -71,31 +63,17 @@ static inline int misses(const struct Cache *cache, uint32_t line)
 	return 1;
 }
 
-static inline void touch(uint32_t offset, int isData, struct Tally *tally)
+static inline void touch(uint32_t offset, int isData)
 {
 	for (struct Chip *chip = chips; chip < chips + chipCount; chip++)
-		if (misses(isData ? &chip->data : &chip->code, offset / LINE_BYTES)) {
-			chip->misses++;
-			if (chip == chips) tally->misses++, running->misses++;
-		}
-}
-
-static void writeTallies(const char *word, struct Tally *tallies, uint64_t count, uint64_t first)
-{
-	for (struct Tally *tally = tallies; tally < tallies + count; tally++)
-		if (tally->instructions > 0 || tally->misses > 0) {
-			fprintf(out, "%s %" PRIu64 " %u %u\n", word, first + (uint64_t)(tally - tallies), tally->instructions, tally->misses);
-			*tally = (struct Tally) { 0, 0 };
-		}
+		if (misses(isData ? &chip->data : &chip->code, offset / LINE_BYTES)) chip->misses++;
 }
 
 static void writeMark(void)
 {
 	marks++;
-	writeTallies("at", inFlash, FLASH_BYTES, flash);
-	writeTallies("for", inCompact, compactEnd - compactStart, 0);
-	fprintf(out, "mark %" PRIu64 " %" PRIu64, instructions, inRom);
-	instructions = inRom = 0;
+	fprintf(out, "%" PRIu64, instructions);
+	instructions = 0;
 	for (struct Chip *chip = chips; chip < chips + chipCount; chip->misses = 0, chip++) fprintf(out, " %" PRIu64, chip->misses);
 	fputc('\n', out);
 	fflush(out);
@@ -108,17 +86,14 @@ static void runs(unsigned processor, void *data)
 	if (block->isMark) writeMark();
 	if (marks < FIRST_COUNTED) return;
 	instructions += block->instructions;
-	running->instructions += block->instructions;
-	inFlash[block->start].instructions += block->instructions;
-	if (flash + block->start < romEnd) inRom += block->instructions;
-	else for (uint32_t at = block->start & -LINE_BYTES; at < block->end; at += LINE_BYTES) touch(at, 0, inFlash + block->start);
+	if (flash + block->start < romEnd) return;
+	for (uint32_t at = block->start & -LINE_BYTES; at < block->end; at += LINE_BYTES) touch(at, 0);
 }
 
 static void accesses(unsigned processor, uint32_t kind, uint64_t address, void *data)
 {
 	if (marks < FIRST_COUNTED || address - flash >= FLASH_BYTES) return;
-	if (address >= compactStart && address < compactEnd) running = inCompact + (address - compactStart);
-	touch((uint32_t)(address - flash), 1, inFlash + (address - flash));
+	touch((uint32_t)(address - flash), 1);
 }
 
 static void translated(uint64_t id, void *code)
@@ -145,7 +120,6 @@ int qemu_plugin_install(uint64_t id, void *information, int count, char **words)
 		if (strncmp(words[i], "out=", 4) == 0) out = fopen(words[i] + 4, "w");
 		else if (sscanf(words[i], "mark=%" SCNu64, &mark) == 1) continue;
 		else if (sscanf(words[i], "rom=%" SCNu64 ":%" SCNu64, &flash, &romEnd) == 2) continue;
-		else if (sscanf(words[i], "compact=%" SCNu64 ":%" SCNu64, &compactStart, &compactEnd) == 2) continue;
 		else if (sscanf(words[i], "%*[a-z]=%u:%u", &cache.sets, &cache.ways) != 2 || chipCount == CHIPS_MAX) return 1;
 		else {
 			cache.tags = calloc(cache.sets * cache.ways, sizeof *cache.tags);

@@ -46,9 +46,6 @@ export default function main(): void {
 	between("idle second", IDLE_SECONDS, idle);
 	five.run(PUTS, 1);
 	between("put", PUTS, () => five.run(PUTS, 1));
-	// The first seconds after the election also have the greetings of the members.
-	idle();
-	between("later idle second", IDLE_SECONDS, idle);
 	five.checkEqual();
 	exit(0);
 }

@@ -24,7 +24,6 @@ export const LINE_BYTES = 32;
 /** spi_flash/CHIP/Kconfig.flash_freq, and the SDK's setting for the plain ESP32. */
 const FLASH_MEGAHERTZ = 80;
 
-/** The profile is that of the first chip. */
 export const CHIP_MODELS: readonly ChipModel[] = [
 	// esp_rom/esp32c3/include/esp32c3/rom/cache.h; DIO is the default of esptool_py/Kconfig.projbuild.
 	{ name: "C3", megahertz: 160, wires: 2, code: { kibibytes: 16, ways: 8 } },

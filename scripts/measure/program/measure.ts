@@ -5,12 +5,9 @@
 import { join } from "node:path";
 import type { Plugin } from "esbuild";
 import { type BuildResult, buildBoard } from "../../../host/build/emulated/build.ts";
-import { inFolder } from "../../../host/build/toolchain/bytecode.ts";
 import { KEYED_MEMORY } from "../../../host/build/toolchain/memory.ts";
 import { RISCV } from "../../../host/build/toolchain/processors.ts";
-import { writeFlash } from "../../../host/emulator/flash-file.ts";
 import { ROOT } from "../../../host/paths.ts";
-import { type Profile, runProfiled } from "../chip/measure.ts";
 import { NO_UPDATES, runOnBoard, standIns } from "../esp32/budget.ts";
 import { imageOf, namesOf, PUMPS, poolsOf } from "../esp32/pump.ts";
 import type { Row } from "./meter.ts";
@@ -70,16 +67,4 @@ function rowsOf(output: string): Row[] {
 
 export async function measureSuite({ path }: BuildResult, suite: Suite): Promise<Row[]> {
 	return rowsOf(await runOnBoard(path, flashOf(suite), RISCV, true));
-}
-
-/** @returns the profile of a round of each row */
-export function profileSuite(image: BuildResult, suite: Suite): Promise<Profile[]> {
-	return inFolder(async (folder) => {
-		const flash = join(folder, "flash");
-		writeFlash(flash, flashOf(suite));
-		const { printed, profileOf } = await runProfiled(image, folder, flash);
-		let marks = 1;
-		const endsOf = (rounds: number) => Array.from({ length: rounds }, () => (marks += 2));
-		return rowsOf(printed).map(({ rounds, row }) => profileOf(row, endsOf(rounds), rounds));
-	});
 }

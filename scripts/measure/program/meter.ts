@@ -1,7 +1,7 @@
 /** Stands in for the SDK's event loop, and counts what the board does in it. Time passes only while no timer is due. */
 import { state } from "../../../firmware/emulated/chip/stand-ins.ts";
 import { measureCollection } from "../../../platform/qemu/bare/collection";
-import { counter, stopWatchdog as mark, microseconds, NATIVE_STACK_PEAK, print } from "../../../platform/qemu/board";
+import { counter, microseconds, NATIVE_STACK_PEAK, print } from "../../../platform/qemu/board";
 import Timer from "./timer.ts";
 
 /** Before this uptime, a chip's clock gives an integer of XS, and from then on a double. */
@@ -9,7 +9,6 @@ export const DOUBLE_MS = 2 ** 31;
 
 export interface Row {
 	readonly row: string;
-	readonly rounds: number;
 	/** Of the median round, or the mean. Each round begins without garbage. */
 	readonly instructions: number;
 	/** Of all rounds. A turn is the callback of a timer with the promise jobs that follow it. */
@@ -58,7 +57,7 @@ export class Meter {
 		this.longest = Math.max(this.longest, spent);
 	}
 
-	/** Prints a `Row`. A round lasts from the call until its promise resolves, and has a mark for the profile at each end. */
+	/** Prints a `Row`. A round lasts from the call until its promise resolves. */
 	async row(row: string, call: (round: number) => unknown, options: Options = {}): Promise<void> {
 		const { calls = 1, isMean = false, prepare, rounds = 3 } = options;
 		const sums: number[] = [];
@@ -67,14 +66,12 @@ export class Meter {
 			await prepare?.(round);
 			await sleep(1);
 			measureCollection();
-			mark();
 			this.sum = this.longest = 0;
 			this.turnStart = microseconds();
 			for (let made = 1; made < calls; made++) call(round);
 			const result = call(round) as Promise<void> | undefined;
 			if (result?.then) await result;
 			this.endTurn();
-			mark();
 			sums.push(this.sum);
 			longest = Math.max(longest, this.longest);
 			stack_bytes = Math.max(stack_bytes, counter(NATIVE_STACK_PEAK));
@@ -82,6 +79,6 @@ export class Meter {
 		sums.sort((one, other) => one - other);
 		const typical = isMean ? sums.reduce((one, other) => one + other) / rounds : sums[rounds >> 1];
 		const [instructions, longest_turn] = [typical, longest].map((count) => Math.round((1000 * count) / calls));
-		print(JSON.stringify({ row, rounds, instructions, longest_turn, stack_bytes } satisfies Row));
+		print(JSON.stringify({ row, instructions, longest_turn, stack_bytes } satisfies Row));
 	}
 }

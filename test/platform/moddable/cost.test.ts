@@ -1,6 +1,6 @@
-/** What the default image of an ESP32 costs on RV32IMC. `npm run bench -- --chips` prints the figures. */
+/** What the default image of an ESP32 costs on RV32IMC. */
 import assert from "node:assert/strict";
-import { IMAGES, type Measured, measureImage } from "../../../scripts/measure/chip/measure.ts";
+import { type Measured, measureDefaultImage } from "../../../scripts/measure/chip/measure.ts";
 import { CHIP_MODELS, millisecondsOf } from "../../../scripts/measure/chip/model.ts";
 import { describeRiscv } from "../../xs-tools.ts";
 
@@ -33,7 +33,7 @@ describeRiscv("the default image of an ESP32", () => {
 	const loadOf = (name: string) => measured.loads.find(({ load }) => load === name) ?? assert.fail(name);
 
 	before(async () => {
-		measured = await measureImage(IMAGES.default);
+		measured = await measureDefaultImage();
 	});
 
 	it("needs at most 5 % more instructions and cache misses than were measured", () => {
