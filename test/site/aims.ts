@@ -1,4 +1,4 @@
-/** Sites that aim many faults at one feature, for `pumps` and `machines`. */
+/** Sites that aim many faults at one feature, for the tests and for `npm run check -- site --aim`. */
 import { Dice } from "./dice.ts";
 import { drawChargers, drawPlan, type FaultName, type Plan } from "./plan.ts";
 import type { Night } from "./timetable.ts";

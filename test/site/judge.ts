@@ -25,8 +25,6 @@ export class Broken extends Error {
 export class Judge {
 	/** The last time at which something was wrong, but still had time to come right. */
 	pendingMs = 0;
-	/** By what was wrong: the longest time for which it was. */
-	readonly longestMs = new Map<string, number>();
 	readonly promise: SitePromise;
 	readonly #number: number;
 	readonly #world: World;
@@ -66,7 +64,6 @@ export class Judge {
 		const lastedMs = this.lasted(what);
 		// A restless pump is off for a moment in each turn, which may fall on a step again and again.
 		if (lastedMs > 0 && isAwaited) this.pendingMs = this.#world.nowMs;
-		this.longestMs.set(what, Math.max(lastedMs, this.longestMs.get(what) ?? 0));
 		if (lastedMs > milliseconds) this.fail(`${what} for more than ${seconds(milliseconds)}`);
 	}
 

@@ -255,7 +255,7 @@ const readings: Feature = ({ ageOf, cluster }, world, id) => {
 		world.noteWork();
 		if (id === 1) log.begin(String(startMs));
 		cluster.put(key, String(startMs)).then(
-			() => log.finish(key, startMs, mustSucceed() ? world.nowMs - startMs : 0),
+			() => log.finish(key, startMs),
 			(error) =>
 				assert.ok(
 					!mustSucceed() || error.code === "NO_SPACE",

@@ -16,7 +16,6 @@ import { endLagMsOf, isHastyOld, isListed, mayBeSetAside, mayBeWarning, truthOf 
 import { HEATERS_AMPERES, heaterAmperes, PINS, STEP_MS, UNWIRED, type World } from "./world.ts";
 
 const [SECOND, MINUTE] = [1000, 60_000];
-export const NO_PUMP = "no pump runs";
 
 const ONE_OUTPUT: SitePromise = {
 	sentence:
@@ -97,7 +96,7 @@ const WORK_GETS_DONE: SitePromise = {
 		const fullMs = judge.latch("no room for a lease", Boolean(isRefused), !lacks(PINS.pump)) ? FALLING_MS : 0;
 		if (lacks(PINS.pump)) {
 			if (isSteady && areFit && health.isCalm)
-				judge.allow(fullMs + takeovers * takeoverMsOf(world) + 1.03 * pump.restMs, NO_PUMP);
+				judge.allow(fullMs + takeovers * takeoverMsOf(world) + 1.03 * pump.restMs, "no pump runs");
 			// In a long outage no post may get through, but the owner sees that the page is gone.
 			const isGone = !health.hasMajority && !world.browser.problems && judge.lasted("an outage") > MINUTE;
 			if ((health.isCalm || !isGone) && !isOwnerWarned(world, boards, (subject) => tellsOfNoPump(world, subject)))

@@ -3,7 +3,6 @@ import assert from "node:assert/strict";
 
 export class Readings {
 	writes = 0;
-	slowestWriteMs = 0;
 	knownAges = 0;
 	/** By key: the latest value whose write has finished. */
 	readonly finished = new Map<string, number>();
@@ -17,9 +16,8 @@ export class Readings {
 		this.#lastValue = value;
 	}
 
-	finish(key: string, value: number, durationMs: number): void {
+	finish(key: string, value: number): void {
 		this.writes++;
-		this.slowestWriteMs = Math.max(this.slowestWriteMs, durationMs);
 		this.finished.set(key, value);
 	}
 

@@ -27,7 +27,7 @@ import type { Message } from "./phone.ts";
 import type { Plan, ProcedureName } from "./plan.ts";
 import { adoption, operate } from "./procedures.ts";
 import { type Kit, main } from "./program.ts";
-import { NO_PUMP, PROMISES } from "./promises.ts";
+import { PROMISES } from "./promises.ts";
 import { countKeys, fillStore } from "./store.ts";
 import { World } from "./world.ts";
 
@@ -193,14 +193,13 @@ async function play(operator: Operator, judges: readonly Judge[]): Promise<void>
 	await stage.pass(200);
 }
 
-function figuresOf(world: World, { all }: Boards, judges: readonly Judge[]) {
-	const { knownAges, slowestWriteMs, writes } = world.readings;
+function figuresOf(world: World, { all }: Boards) {
+	const { knownAges, writes } = world.readings;
 	return {
-		...{ knownAges, slowestWriteMs, writes, ...world.done },
+		...{ knownAges, writes, ...world.done },
 		simulatedMs: world.nowMs,
 		duskMs: world.duskMs,
 		nightMs: world.plan.night ? world.nowMs : 0,
-		longestGapMs: Math.max(...judges.map(({ longestMs }) => longestMs.get(NO_PUMP) ?? 0)),
 		starts: world.starts,
 		amperes: world.peakAmperes,
 		boots: all.reduce((sum, { boots }) => sum + boots, 0),
@@ -228,7 +227,7 @@ export async function runSite(plan: Plan, given: RunOptions = {}): Promise<Outco
 	operator.close();
 	return {
 		...(promises.length > 0 && { failure: { promises, report: lines.join("\n") } }),
-		figures: figuresOf(world, stage.boards, judges),
+		figures: figuresOf(world, stage.boards),
 		messages: world.phone.messages,
 		procedures: world.procedures,
 	};

@@ -149,15 +149,15 @@ describe("the simulator of whole sites", () => {
 		assert.deepEqual(logs[0], logs[1]);
 	});
 
-	for (const [aim, command, figure, least] of [
-		["sick", "pumps --sick", "writes", 20],
-		["failing", "pumps --failing", "starts", 1],
-		["cold-room", "machines --only cold-room", "knownAges", 0],
-		["fuse", "machines --only fuse", "amperes", 0],
-		["mixed-fuse", "machines --only mixed-fuse", "amperes", 0],
+	for (const [aim, figure, least] of [
+		["sick", "writes", 20],
+		["failing", "starts", 1],
+		["cold-room", "knownAges", 0],
+		["fuse", "amperes", 0],
+		["mixed-fuse", "amperes", 0],
 	] as const)
-		it(`keeps the promises in \`${command}\`${aim === "mixed-fuse" ? " (needs git)" : ""}`, async () => {
+		it(`keeps the promises in \`site --aim ${aim}\`${aim === "mixed-fuse" ? " (needs git)" : ""}`, async () => {
 			assert.ok((await pass(AIMS[aim](1)))[figure] > least);
-			await trySeeds(7, [...SIMULATED_BOARDS, "test/site"], command, (seed) => pass(AIMS[aim](seed)));
+			await trySeeds(7, [...SIMULATED_BOARDS, "test/site"], `site --aim ${aim}`, (seed) => pass(AIMS[aim](seed)));
 		});
 });

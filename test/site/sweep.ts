@@ -67,6 +67,5 @@ export async function sweep(
 		failures: outcomes.filter(({ failure }) => failure).length,
 		procedures: outcomes.flatMap(({ procedures }) => procedures),
 		sum: (figure: Figure) => outcomes.reduce((sum, { figures }) => sum + figures[figure], 0),
-		most: (figure: Figure) => outcomes.reduce((most, { figures }) => Math.max(most, figures[figure]), 0),
 	};
 }

@@ -7,6 +7,8 @@ import { Random } from "../../../sim/random.ts";
 
 const PIN = 4;
 const MEETING_CHANNEL = 6;
+/** Of each of two boards, so that 5 % of the datagrams and frames between them are lost. */
+const LINK = Object.freeze({ loss: 1 - Math.sqrt(1 - 0.05) });
 const MINUTE_MS = 60_000;
 /** A stop that the last join has caused shows within a lease. */
 const AFTER_MS = 5000;
@@ -18,11 +20,9 @@ const PUMP = Object.freeze({
 /** Like a laptop, a client board has only UDP. */
 const SENSOR = Object.freeze({ program: new URL("../../../examples/sensor/main.js", import.meta.url) });
 
-export interface Setup extends Pick<BoardsOptions, "log"> {
+export interface Setup {
 	readonly seed: number;
 	readonly boards: number;
-	/** The share of the datagrams and frames between two boards that is lost. By default 0.05. */
-	readonly loss?: number;
 	/** By default true. */
 	readonly hasSpare?: boolean;
 	/** The router's first channel. By default the meeting channel. */
@@ -65,13 +65,13 @@ export class Site {
 		this.dueMs = boards.all.map(() => boards.nowMs + (writeMs > 0 ? random.below(writeMs) : Infinity));
 	}
 
-	static async start({ channel, hasSpare = true, loss = 0.05, writeMs = 0, ...options }: Setup): Promise<Site> {
+	static async start({ channel, hasSpare = true, writeMs = 0, ...options }: Setup): Promise<Site> {
 		const spare = hasSpare ? { spareChannel: MEETING_CHANNEL } : {};
 		const boards = new Boards({ ...PUMP, ...options, ...spare, clients: SENSOR }, await compiled());
 		boards.setWifi(true, channel);
 		await boards.adoptClients();
 		boards.clients[0].cutPower();
-		for (const board of boards.all) board.setLink({ loss: 1 - Math.sqrt(1 - loss) });
+		for (const board of boards.all) board.setLink(LINK);
 		await boards.until(pumps);
 		const random = new Random(options.seed);
 		await boards.advance(random.between(2000, 12_000));
@@ -134,16 +134,6 @@ export async function outage({ lateMs = 0, ...setup }: Setup, channel?: number, 
 	return { stoppedMs: site.stoppedMs, joinMs };
 }
 
-/** The router keeps its stations for a minute, but forwards nothing. */
-export async function blockage(setup: Setup) {
-	const site = await Site.start(setup);
-	site.boards.network.isolates = true;
-	await site.pass(MINUTE_MS);
-	site.boards.network.isolates = false;
-	await site.pass(AFTER_MS);
-	return { stoppedMs: site.stoppedMs };
-}
-
 /** All boards boot without a router, and then the holder dies. At last the router returns on another channel. */
 export async function powerCut(setup: Setup) {
 	const site = await Site.start(setup);
@@ -162,12 +152,12 @@ export async function powerCut(setup: Setup) {
 }
 
 /** One fault of the router from `tryFaults`. With an odd seed, only some boards have the spare path. */
-export async function randomFault({ loss = 0.05, ...setup }: Setup) {
+export async function randomFault(setup: Setup) {
 	const random = new Random(setup.seed);
 	const without = setup.seed % 2 === 0 ? 0 : random.between(1, setup.boards - 1);
 	const wire: BoardsOptions["wire"] = (board) => {
 		if (board.id <= without) board.chip.nvs.delete("spare");
-		board.setLink({ loss: 1 - Math.sqrt(1 - loss) });
+		board.setLink(LINK);
 	};
 	const options = { ...PUMP, ...setup, spareChannel: random.chance(500) ? MEETING_CHANNEL : 1, wire, goal: pumps };
 	const { failure } = await run(options, await compiled(), () => [
@@ -175,5 +165,4 @@ export async function randomFault({ loss = 0.05, ...setup }: Setup) {
 		{ fault: ROUTER_OUTAGE, seed: random.next(), isExtra: false },
 	]);
 	if (failure) throw failure.error;
-	return {};
 }

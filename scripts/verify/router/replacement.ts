@@ -7,7 +7,6 @@ import { sealOrder } from "../../../host/admin/wifi-orders.ts";
 import { hexOf } from "../../../host/terminal/parse.ts";
 import type { Board } from "../../../host/testing/board.ts";
 import type { Boards } from "../../../host/testing/boards.ts";
-import { Random } from "../../../sim/random.ts";
 import { haveJoined, otherChannel, type Setup, Site } from "./outages.ts";
 
 export const NEW = Object.freeze({ ssid: "the new café", password: "100% another one" });
@@ -87,18 +86,6 @@ export async function wrongPassword(setup: Setup) {
 	addRouter(site.boards, otherChannel(setup.seed));
 	site.boards.setWifi(false);
 	await site.pass(60_000);
-	site.boards.setWifi(true);
-	return settle(site);
-}
-
-/** The old router restarts while both run, so some boards may move and others not. */
-export async function bothRouters(setup: Setup) {
-	const site = await Site.start(setup);
-	for (const board of site.boards.all) assert.equal(give(board), DONE);
-	addRouter(site.boards, 1 + (setup.seed % 11));
-	await site.pass(AFTER_MS);
-	site.boards.setWifi(false);
-	await site.pass(new Random(setup.seed).between(8000, 20_000));
 	site.boards.setWifi(true);
 	return settle(site);
 }

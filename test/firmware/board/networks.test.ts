@@ -1,4 +1,4 @@
-/** A member's second Wi-Fi network. `npm run check -- router` runs many more seeds. */
+/** A member's second Wi-Fi network. */
 import assert from "node:assert/strict";
 import { LEADER } from "../../../core/raft/data/role.ts";
 import { DONE, FORBIDDEN } from "../../../core/reasons.ts";

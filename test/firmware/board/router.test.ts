@@ -1,11 +1,11 @@
-/** The pump through outages of its router, with 5 % loss. `npm run check -- router` runs many more seeds. */
+/** The pump through outages of its router, with 5 % loss. */
 import assert from "node:assert/strict";
 import { LEADER } from "../../../core/raft/data/role.ts";
 import type { Board } from "../../../host/testing/board.ts";
 import type { Boards } from "../../../host/testing/boards.ts";
 import { haveJoined, outage, powerCut, randomFault, Site } from "../../../scripts/verify/router/outages.ts";
 import { SIMULATED_BOARDS } from "../../../scripts/verify/source-hash.ts";
-import { cases, trySeeds } from "../../cases.ts";
+import { cases, firstSeed } from "../../cases.ts";
 
 const THREE = { seed: 1, boards: 3 };
 
@@ -53,8 +53,9 @@ describe("an outage of the router", () => {
 	});
 
 	it("never gives two pumps, also if only some boards have the spare path", async () => {
-		const sources = [...SIMULATED_BOARDS, "scripts/verify/router"];
-		await trySeeds(cases(10), sources, "router --only faults --boards 3", (seed) => randomFault({ seed, boards: 3 }));
+		const first = firstSeed([...SIMULATED_BOARDS, "scripts/verify/router"]);
+		for (let seed = first; seed < first + cases(10); seed++)
+			await assert.doesNotReject(randomFault({ seed, boards: 3 }), `seed ${seed}`);
 	});
 });
 
