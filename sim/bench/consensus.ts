@@ -1,5 +1,5 @@
 /**
- * Five nodes of consensus alone, on the work of scripts/measure/etcd-raft.go: no codec, journal or store. A node hands
+ * Five nodes of consensus alone: no codec, journal or store. A node hands
  * its messages straight to their receivers, keeps its entries in memory, compacts them, and reads each committed one.
  */
 import { Configuration, ROLE_VOTER } from "../../core/configuration.ts";

@@ -42,8 +42,8 @@ function takeSnapshot(journal: Journal, bytes: Uint8Array): void {
 	if (!journal.finishSnapshot(bytes.length, 0)) throw new Error("a snapshot does not read back");
 }
 
-/** @param batch entries of each append @returns a line of JSON */
-export function measureFlash(batch: number): string {
+/** @param batch entries of each append */
+export function measureFlash(batch: number) {
 	const flash = new MemoryFlash(FLASH_BYTES, SECTOR_BYTES);
 	format(flash, PROFILE_M, { clusterHigh: 1, clusterLow: 2, id: 1, incarnation: 1 }, new Uint8Array(40), 1);
 	const journal = opened(flash);
@@ -64,28 +64,19 @@ export function measureFlash(batch: number): string {
 	};
 	run(WARM_UP);
 	const before = flash.erases.slice();
-	const [programmed, erased, ofLog] = [medium.programmedBytes, sum(medium.erases), medium.erases[REGION_LOG]];
+	const ofLog = medium.erases[REGION_LOG];
 	logBytes = 0;
 	run(ENTRIES);
 	const { log, snapshots } = planLayout(flash, PROFILE_M);
 	const wear = [...flash.erases.subarray(log, snapshots)].map((count, at) => count - before[log + at]);
 	const mean = sum(wear) / wear.length;
-	const erases = sum(medium.erases) - erased;
-	const bytes = medium.programmedBytes - programmed;
 	opened(flash);
 	const { programs } = flash;
 	opened(flash);
-	return JSON.stringify({
-		bench: "flash",
-		payload_bytes: PAYLOAD_BYTES,
-		batch,
-		entries: ENTRIES,
-		flash_bytes_per_entry: logBytes / ENTRIES,
-		flash_erases_per_entry: (medium.erases[REGION_LOG] - ofLog) / ENTRIES,
-		snapshot_bytes: SNAPSHOT_BYTES,
-		flash_bytes_per_entry_with_snapshots: bytes / ENTRIES,
-		flash_erases_per_entry_with_snapshots: erases / ENTRIES,
-		wear_max_over_mean: Math.max(...wear) / mean,
-		flash_programs_per_boot: flash.programs - programs,
-	});
+	return {
+		bytesPerEntry: logBytes / ENTRIES,
+		erasesPerEntry: (medium.erases[REGION_LOG] - ofLog) / ENTRIES,
+		wearMaxOverMean: Math.max(...wear) / mean,
+		programsPerBoot: flash.programs - programs,
+	};
 }

@@ -25,7 +25,6 @@ import {
 	RESPONSE_SESSION,
 } from "../../core/wire/client-messages.ts";
 import { BenchCluster, type Sealing } from "./cluster.ts";
-import type { Meter } from "./run.ts";
 
 const FLASH_BYTES = 192 * 1024;
 const PAYLOAD_BYTES = 16;
@@ -141,40 +140,15 @@ export class BenchClient {
 		return 0;
 	}
 
-	/** @returns a line of JSON about one kind of request; the parameters are as for `measure` of run.ts */
-	measure(
-		meter: Meter,
-		request: Request,
-		batches: number,
-		unit: (ticks: number, requests: number) => { readonly [name: string]: number },
-	): string {
+	/** Warms up with one kind of request. @param measure gets a further batch to send, and its number of requests */
+	run(request: Request, measure?: (count: number, send: () => void) => void): void {
 		const pairs = this.describe(request);
-		let ticks = 0;
-		let slots = 0;
-		let chunkBytes = 0;
-		for (let batch = -WARM_UP_BATCHES; batch < batches; batch++) {
+		const send = () => this.send(BATCH);
+		for (let batch = 0; batch < WARM_UP_BATCHES + (measure ? 1 : 0); batch++) {
 			for (let place = 0; place < BATCH; place++) this.encode(place);
-			const slotsBefore = meter.slots();
-			const chunksBefore = meter.chunkBytes();
-			const start = meter.ticks();
-			this.send(BATCH);
-			if (batch >= 0) {
-				ticks += meter.ticks() - start;
-				slots += meter.slots() - slotsBefore;
-				chunkBytes += meter.chunkBytes() - chunksBefore;
-			}
+			if (measure && batch === WARM_UP_BATCHES) measure(BATCH, send);
+			else send();
 			this.drain(BATCH, pairs);
 		}
-		const requests = batches * BATCH;
-		return JSON.stringify({
-			bench: "request",
-			runtime: meter.runtime,
-			request,
-			nodes: this.cluster.replicas.length,
-			requests,
-			slots_per_request: slots / requests,
-			chunk_bytes_per_request: chunkBytes / requests,
-			...unit(ticks, requests),
-		});
 	}
 }

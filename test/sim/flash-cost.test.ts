@@ -7,11 +7,11 @@ const LIMITS: { readonly [entries: number]: readonly [number, number] } = { 1: [
 describe("an entry of 96 bytes on flash", () => {
 	for (const entries of APPENDS)
 		it(`costs few bytes and erases in appends of ${entries}, and the ring wears evenly`, () => {
-			const found = JSON.parse(measureFlash(entries)) as { readonly [figure: string]: number };
+			const found = measureFlash(entries);
 			const [bytes, erases] = LIMITS[entries];
-			assert.ok(found["flash_bytes_per_entry"] <= bytes, `${found["flash_bytes_per_entry"]} bytes`);
-			assert.ok(found["flash_erases_per_entry"] <= erases, `${found["flash_erases_per_entry"]} erases`);
-			assert.ok(found["wear_max_over_mean"] <= 1.2, `${found["wear_max_over_mean"]}`);
-			assert.ok(found["flash_programs_per_boot"] <= 2);
+			assert.ok(found.bytesPerEntry <= bytes, `${found.bytesPerEntry} bytes`);
+			assert.ok(found.erasesPerEntry <= erases, `${found.erasesPerEntry} erases`);
+			assert.ok(found.wearMaxOverMean <= 1.2, `${found.wearMaxOverMean}`);
+			assert.ok(found.programsPerBoot <= 2);
 		});
 });

@@ -17,18 +17,17 @@ const STEP_MS = 150;
 export default function main(): void {
 	const sealing = { cipher: NATIVE_CIPHER, integrityOnly: false };
 	let marks = 0;
-	const ticks = () => {
+	const pass = () => {
 		mark();
-		return ++marks;
+		marks++;
 	};
-	const tell = (load: string, count: number) => print(JSON.stringify({ load, count, marks }));
 	const between = (load: string, count: number, work: () => void) => {
-		ticks();
+		pass();
 		work();
-		ticks();
-		tell(load, count);
+		pass();
+		print(JSON.stringify({ load, count, marks }));
 	};
-	ticks();
+	pass();
 	// As bench.firmware.ts: without a key, and with its share of the snapshots. A tick is 1,000 instructions.
 	print(
 		measure(boardMeter(), SHAPES[0], 256, 1024, (ticks, n) => ({
@@ -37,13 +36,12 @@ export default function main(): void {
 	);
 	const [client, five] = [new BenchClient(sealing), new BenchCluster(PROFILE_M, FLASH_BYTES, PAYLOAD_BYTES, sealing)];
 	// The watch needs an event.
-	client.measure(boardMeter(), "put", 0, () => ({}));
+	client.run("put");
 	for (const request of ["watch event", "get"] as const)
-		tell(request, JSON.parse(client.measure({ ...boardMeter(), ticks }, request, 1, () => ({}))).requests);
-	const idle = () => {
+		client.run(request, (count, send) => between(request, count, send));
+	between("idle second", IDLE_SECONDS, () => {
 		for (let ms = 0; ms < 1000 * IDLE_SECONDS; ms += STEP_MS) five.wait(STEP_MS);
-	};
-	between("idle second", IDLE_SECONDS, idle);
+	});
 	five.run(PUTS, 1);
 	between("put", PUTS, () => five.run(PUTS, 1));
 	five.checkEqual();
