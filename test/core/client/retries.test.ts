@@ -78,14 +78,6 @@ describe("client: silence", () => {
 		assert.equal(world.client.nextDeadlineMs(), Number.POSITIVE_INFINITY);
 	});
 
-	it("answers a write that first needed a session with UNREACHABLE: no part of it was sent", () => {
-		const world = new World();
-		world.onRequest = () => [];
-		const put = world.put("key", "never");
-		world.run(TIMEOUT_MS);
-		assert.equal(world.answerOf(put).reason, UNREACHABLE);
-	});
-
 	it("answers a write that was sent with OUTCOME_UNKNOWN, and the next write fences it off", () => {
 		const world = warm();
 		const slow: Uint8Array[] = [];

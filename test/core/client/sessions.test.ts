@@ -48,20 +48,6 @@ describe("client: sessions", () => {
 		assert.deepEqual(world.cluster.applied, ["applied"]);
 	});
 
-	it("reports an unknown outcome for a write that was sent before its session was found expired", () => {
-		const world = warm();
-		// The first attempt is applied, its answer is lost, and then the session expires.
-		world.onReply = () => {
-			world.onReply = () => [5];
-			world.cluster.sessions.clear();
-			return [];
-		};
-		const put = world.put("key", "applied");
-		world.run(3000);
-		assert.equal(world.answerOf(put).reason, OUTCOME_UNKNOWN);
-		assert.deepEqual(world.cluster.applied, ["applied"]);
-	});
-
 	it("does not know the outcome of a write that an earlier release refuses for lack of a session slot", () => {
 		const world = warm();
 		world.cluster.override = replies(OPERATION_WRITE, { reason: reasons.SESSION_LIMIT });

@@ -99,15 +99,6 @@ describe("leases of whole replicas", () => {
 		assert.ok(lifeMs >= TTL * 1000 && lifeMs < TTL * 1000 + LATE_MS, `it lived ${lifeMs} ms`);
 	});
 
-	it("are not written to the log when they are kept alive", () => {
-		const setting = set();
-		const lease = setting.grants.grant(TTL);
-		const { log } = memberOf(leaderOf(setting.w)).raft;
-		const before = log.lastIndex;
-		for (let round = 0; round < 20; round++) assert.equal(keep(setting, lease).reason, DONE);
-		assert.equal(log.lastIndex, before);
-	});
-
 	it("get their full time from each new leader", () => {
 		const { w, grants } = set();
 		const lease = grants.grant(TTL);

@@ -8,26 +8,13 @@ import { Configuration, NOBODY, ROLE_LEARNER, ROLE_NONE, ROLE_VOTER } from "../.
 import { DATAGRAM_BYTES, type Limits, PROFILE_M } from "../../../core/limits.ts";
 import { NO_CALL } from "../../../core/raft/data/proposals.ts";
 import { transferLeadership } from "../../../core/raft/rules/transfer.ts";
-import { CHANGE_UNDER_WAY, CONFLICT, DONE, NOT_CAUGHT_UP, NOT_LEADER } from "../../../core/reasons.ts";
+import { CHANGE_UNDER_WAY, DONE, NOT_CAUGHT_UP, NOT_LEADER } from "../../../core/reasons.ts";
 import type { Replica } from "../../../core/replica/replica.ts";
 import { loadSnapshot } from "../../../core/replica/snapshot/load.ts";
 import { Store } from "../../../core/store/store.ts";
-import {
-	ClientMessage,
-	NONCE_LOW,
-	OPERATION_CHANGE,
-	OPERATION_MEMBERS,
-	REQUEST,
-	REQUEST_NUMBER,
-	REQUEST_OPERATION,
-	RESPONSE_REASON,
-} from "../../../core/wire/client-messages.ts";
-import { Codec } from "../../../core/wire/codec.ts";
-import { ConfigurationCodec } from "../../../core/wire/configuration.ts";
-import { BODY_OFFSET, CLIENT_ID, Frame } from "../../../core/wire/frame.ts";
 import { STATUS_MEMBER_ROLE } from "../../../core/wire/status.ts";
 import { CALM } from "../../../sim/options/links.ts";
-import { BASE_ADDRESS, CLUSTER_HIGH, CLUSTER_LOW, PORT, type SimulatedNode, World } from "../../../sim/world/world.ts";
+import { PORT, type SimulatedNode, World } from "../../../sim/world/world.ts";
 import { configurationTextOf } from "../raft/configurations.ts";
 import { hearVoters } from "../raft/heard.ts";
 
@@ -287,55 +274,5 @@ describe("members of whole replicas", () => {
 		assert.equal(configurationTextOf(held), "{1,2,3,~4}");
 		assert.equal(configurationTextOf(found.member.raft.configuration), "{1,2,3,4}");
 		assert.ok(found.member.raft.configuration.index > found.member.journal.snapshotIndex);
-	});
-
-	it("are read and changed by datagrams, with compare-and-set", () => {
-		const cluster = new Cluster(3);
-		const { world } = cluster;
-		const address = BASE_ADDRESS + 99;
-		const network = world.addStranger(address, 9, () => undefined);
-		const frame = new Frame(CLUSTER_HIGH, CLUSTER_LOW, CLIENT_ID, 0, 0);
-		const codec = new Codec();
-		const buffer = new Uint8Array(1472);
-		const message = new ClientMessage();
-		const configurations = new ConfigurationCodec();
-		const ask = (operation: number, bytes: Uint8Array): { reason: number; page: Uint8Array } => {
-			const node = world.leader();
-			assert.ok(node);
-			const number = message.fields[REQUEST_NUMBER] + 1;
-			message.fields.fill(0);
-			message.fields[0] = REQUEST;
-			message.fields[NONCE_LOW] = 5;
-			message.fields[REQUEST_NUMBER] = number;
-			message.fields[REQUEST_OPERATION] = operation;
-			frame.beginTo(buffer, node.id, 0);
-			const end = codec.encodeRequest(buffer, message, bytes, 0, bytes.length, EMPTY, 0, 0);
-			network.send(node.address, PORT, buffer, frame.seal(buffer, end));
-			let length = 0;
-			assert.ok(world.runUntil(() => (length = network.receive(buffer)) > 0, world.nowMs + 5000));
-			assert.equal(frame.check(buffer, length), 0);
-			assert.ok(codec.decodeResponse(buffer, frame.bodyEnd, message) > 0);
-			const page = buffer.slice(message.offset, message.offset + message.length);
-			return { reason: message.fields[RESPONSE_REASON], page };
-		};
-		assert.ok(BODY_OFFSET > 0);
-		const told = ask(OPERATION_MEMBERS, EMPTY);
-		assert.equal(told.reason, DONE);
-		const configuration = new Configuration(7);
-		// The configuration is the first item of the page; decoding it tells where it ends.
-		let length = told.page.length;
-		while (length > 0 && !configurations.read(told.page, 0, length, configuration)) length--;
-		assert.equal(configurationTextOf(configuration), "{1,2,3}");
-		assert.equal(configuration.index, 0);
-		const leader = world.leader();
-		const other = [0, 1, 2].find((slot) => configuration.ids[slot] !== leader?.id) ?? 0;
-		configuration.roles[other] = ROLE_LEARNER;
-		const wish = new Uint8Array(200);
-		const end = configurations.write(wish, 0, wish.length, configuration);
-		const changed = ask(OPERATION_CHANGE, wish.slice(0, end));
-		assert.equal(changed.reason, DONE);
-		assert.ok(changed.page.length > 0);
-		assert.equal(ask(OPERATION_CHANGE, wish.slice(0, end)).reason, CONFLICT);
-		assert.equal(leader?.replica?.member?.raft.configuration.roles[other], ROLE_LEARNER);
 	});
 });

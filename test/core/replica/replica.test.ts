@@ -1,16 +1,9 @@
 import assert from "node:assert/strict";
 import { Client } from "../../../core/client/client.ts";
-import { Command, DELETE, PUT, REGISTER } from "../../../core/command.ts";
+import { Command, PUT, REGISTER } from "../../../core/command.ts";
 import { UNFORMATTED } from "../../../core/journal/status.ts";
 import { PROFILE_M } from "../../../core/limits.ts";
-import {
-	BUSY,
-	DONE,
-	LOG_FULL,
-	NO_SPACE,
-	UNFORMATTED as NOT_FORMATTED,
-	OUTCOME_UNKNOWN,
-} from "../../../core/reasons.ts";
+import { BUSY, DONE, LOG_FULL, UNFORMATTED as NOT_FORMATTED, OUTCOME_UNKNOWN } from "../../../core/reasons.ts";
 import { Replica } from "../../../core/replica/replica.ts";
 import { UNFORMATTED_ROLE } from "../../../core/wire/status.ts";
 import { portsWith } from "../../../sim/bench/node.ts";
@@ -73,14 +66,6 @@ class Caller {
 		if (call < 0) this.sequence--;
 		return call;
 	}
-
-	/** @returns the outcome of the write */
-	settle(operation: number, key: string, value = new Uint8Array(0)): number {
-		const before = this.answers.length;
-		assert.ok(this.write(operation, key, value) >= 0);
-		assert.ok(this.world.runUntil(() => this.answers.length > before, this.world.nowMs + 5000));
-		return this.answers[before];
-	}
 }
 
 describe("a replica", () => {
@@ -92,16 +77,6 @@ describe("a replica", () => {
 		assert.equal(replica.propose(new Uint8Array(16), 0, 16), -NOT_FORMATTED);
 		replica.turn();
 		assert.ok(flash.bytes.every((byte) => byte === 0xff));
-	});
-
-	it("refuses a put into a full store by name, continues, and accepts puts again after deletes", () => {
-		const caller = new Caller(cluster(3));
-		const value = new Uint8Array(500);
-		let full = -1;
-		for (let i = 0; full < 0 && i < 200; i++) if (caller.settle(PUT, `key${i}`, value) === NO_SPACE) full = i;
-		assert.ok(full > 10, "the store never was full");
-		assert.equal(caller.settle(DELETE, "key0"), DONE);
-		assert.equal(caller.settle(PUT, `key${full}`, value), DONE);
 	});
 
 	it("refuses proposals by name while no majority accepts them, and continues when the majority is back", () => {

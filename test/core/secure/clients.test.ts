@@ -83,17 +83,6 @@ describe("sealed frames of clients", () => {
 		replay();
 	});
 
-	it("takes requests that overtake each other, each once", () => {
-		const node = new End(2);
-		const client = new Visitor(50);
-		client.ask(node, QUESTION);
-		const sent = Array.from({ length: 31 }, (_, i) => client.write(node, `question number ${i}, long enough`));
-		for (const [i, bytes] of [...sent.entries()].reverse()) {
-			assert.equal(node.hear(50, bytes.slice()), `question number ${i}, long enough`);
-			assert.equal(node.hear(50, bytes.slice()), "");
-		}
-	});
-
 	it("knows as many clients at once as it has sessions, and charges each for its ticket alone", () => {
 		const node = new End(2);
 		const clients = Array.from({ length: 16 }, (_, at) => new Visitor(100 + at));

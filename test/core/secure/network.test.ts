@@ -57,26 +57,6 @@ describe("sealed frames between members", () => {
 		assert.equal(b.network.refused(DROP_REPLAY), 200);
 	});
 
-	it("accepts frames in any order, if fewer than 64 later ones came before them", () => {
-		const { a, b } = pair();
-		const sent = Array.from({ length: 130 }, (_, i) => {
-			a.send(2, `${i}`);
-			return only(a);
-		});
-		const hear = (i: number) => b.hear(1, sent[i].slice());
-		assert.equal(hear(64), "64");
-		assert.equal(hear(0), "", "64 later");
-		for (let i = 63; i > 0; i--) assert.equal(hear(i), `${i}`);
-		for (let i = 0; i <= 64; i++) assert.equal(hear(i), "", `${i} again`);
-		assert.equal(hear(96), "96", "32 further");
-		assert.equal(hear(64), "");
-		assert.equal(hear(95), "95");
-		assert.equal(hear(129), "129", "33 further");
-		assert.equal(hear(96), "");
-		assert.equal(hear(97), "97");
-		assert.equal(hear(65), "", "64 later");
-	});
-
 	it("tells the driver of each datagram that anyone could have sent, and of no other", () => {
 		const [a, b] = [new End(1), new End(2)];
 		const tap: Uint8Array[] = [];

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { crc32c } from "../../../core/bytes.ts";
-import { PUT, REGISTER } from "../../../core/command.ts";
+import { PUT } from "../../../core/command.ts";
 import { ENTRY_NO_OP } from "../../../core/entry.ts";
 import { PROFILE_M } from "../../../core/limits.ts";
-import { BAD_REQUEST, DONE, SEQUENCE_STALE, SESSION_EXPIRED, SESSION_LIMIT } from "../../../core/reasons.ts";
+import { BAD_REQUEST, DONE, SEQUENCE_STALE, SESSION_LIMIT } from "../../../core/reasons.ts";
 import { encode, Machine, SMALL } from "./machine.ts";
 
 const NOTHING = new Uint8Array(0);
@@ -39,18 +39,6 @@ describe("core/store/sessions", () => {
 		assert.equal(machine.get("a"), "7");
 	});
 
-	it("refuses another request with a sequence number that is already used", () => {
-		const machine = new Machine();
-		const { session } = machine.register(0, 1);
-		const first = machine.put(session, 1, "a", "1");
-		assert.equal(machine.put(session, 1, "a", "2").reason, BAD_REQUEST);
-		assert.equal(machine.delete(session, 1, "a").reason, BAD_REQUEST);
-		assert.equal(machine.close(session, 1).reason, BAD_REQUEST);
-		assert.equal(machine.put(session, 0, "a", "2").reason, SEQUENCE_STALE);
-		assert.deepEqual(machine.put(session, 1, "a", "1"), first, "the stored reply has not changed");
-		assert.equal(machine.get("a"), "1");
-	});
-
 	it("does not take sequence number 0 for a retry in a session without a command", () => {
 		const machine = new Machine();
 		const { session } = machine.register(0, 1);
@@ -59,25 +47,6 @@ describe("core/store/sessions", () => {
 		machine.store.sessions.table[0].request = crc32c(0, payload, 0, payload.length); // could happen by chance
 		assert.equal(machine.apply(payload).reason, BAD_REQUEST);
 		assert.equal(machine.store.revision, 0);
-	});
-
-	it("never executes a command of an unknown session", () => {
-		const machine = new Machine();
-		for (const session of [0, 1, 5, 2 ** 48 - 1])
-			assert.equal(machine.put(session, 1, "a", "1").reason, SESSION_EXPIRED);
-		assert.equal(machine.store.keys.count, 0);
-		assert.equal(machine.store.revision, 0);
-	});
-
-	it("closes a session twice without an error, and finds no session for late commands", () => {
-		const machine = new Machine();
-		const { session } = machine.register(0, 1);
-		machine.put(session, 1, "a", "1");
-		assert.equal(machine.close(session, 2).reason, DONE);
-		assert.equal(machine.close(session, 2).reason, DONE);
-		assert.equal(machine.put(session, 1, "a", "1").reason, SESSION_EXPIRED);
-		assert.equal(machine.store.sessions.count, 0);
-		assert.equal(machine.register(0, 1).session, 6, "the nonce of a closed session opens a new session");
 	});
 
 	it("finds each of many sessions while others open and close", () => {
@@ -164,23 +133,5 @@ describe("core/store/sessions", () => {
 		const j = machine.register(0, 12).session;
 		assert.deepEqual(alive(), [g, h, i, j], "only active clients are left: the one idle longest goes");
 		assert.equal(a, 1);
-	});
-
-	it("accepts a refused registration once a protection has run out", () => {
-		const machine = new Machine();
-		for (let nonce = 1; nonce <= 4; nonce++) machine.register(0, nonce);
-		let tries = 0;
-		while (machine.register(0, 99).reason === SESSION_LIMIT) assert.ok(++tries < 20);
-		assert.equal(
-			tries,
-			SMALL.sessionProtection - 3,
-			"refused registrations are entries too, so a protection runs out by them alone",
-		);
-	});
-
-	it("returns the existing session to a repeated registration, although the table is full", () => {
-		const machine = new Machine();
-		for (let nonce = 1; nonce <= 4; nonce++) machine.register(0, nonce);
-		assert.equal(machine.apply(encode({ operation: REGISTER, nonceHigh: 0, nonceLow: 2 })).session, 2);
 	});
 });

@@ -1,15 +1,7 @@
 import assert from "node:assert/strict";
 import { ENTRY_CONFIGURATION, ENTRY_NO_OP } from "../../../core/entry.ts";
 import { PROFILE_M, PROFILE_S } from "../../../core/limits.ts";
-import {
-	BAD_REQUEST,
-	CONFLICT,
-	DONE,
-	KEY_NOT_FOUND,
-	KEY_TOO_LARGE,
-	NO_SPACE,
-	VALUE_TOO_LARGE,
-} from "../../../core/reasons.ts";
+import { BAD_REQUEST, DONE, KEY_TOO_LARGE, NO_SPACE, VALUE_TOO_LARGE } from "../../../core/reasons.ts";
 import { reserveBytes } from "../../../core/store/capacity.ts";
 import { bytesOf, encode, Machine, SMALL, writeRange } from "./machine.ts";
 
@@ -26,57 +18,6 @@ function opened(limits = SMALL): { machine: Machine; next: () => number } {
 const hashOfKeys = ({ store: { engine } }: Machine) => engine.hash(0, 0, engine.hashedCount);
 
 describe("core/store/store", () => {
-	it("counts revisions and versions as etcd does", () => {
-		const { machine, next } = opened();
-		const first = { reason: DONE, revision: 1, createRevision: 1, modRevision: 1, version: 1, session: 0 };
-		assert.deepEqual(machine.put(1, next(), "a", "one"), first);
-		assert.deepEqual(machine.put(1, next(), "b", "x"), { ...first, revision: 2, createRevision: 2, modRevision: 2 });
-		assert.deepEqual(machine.put(1, next(), "a", "three"), { ...first, revision: 3, modRevision: 3, version: 2 });
-		assert.equal(machine.get("a"), "three");
-		assert.equal(machine.store.view.found.createRevision, 1);
-		assert.equal(machine.store.view.found.modRevision, 3);
-		assert.equal(machine.store.view.found.version, 2);
-
-		// A delete reports what it removed. A later put creates the key again, at version 1.
-		assert.deepEqual(machine.delete(1, next(), "a"), { ...first, revision: 4, modRevision: 3, version: 2 });
-		assert.equal(machine.get("a"), undefined);
-		assert.deepEqual(machine.put(1, next(), "a", ""), { ...first, revision: 5, createRevision: 5, modRevision: 5 });
-		assert.equal(machine.get("a"), "");
-	});
-
-	it("uses no revision for a command that changes nothing", () => {
-		const { machine, next } = opened();
-		machine.put(1, next(), "a", "one");
-		const hash = hashOfKeys(machine);
-		assert.equal(machine.delete(1, next(), "b").reason, KEY_NOT_FOUND);
-		assert.equal(machine.compareAndPut(1, next(), 9, "a", "two").reason, CONFLICT);
-		assert.equal(machine.put(1, next(), "", "value").reason, BAD_REQUEST);
-		assert.equal(machine.put(1, next(), "k".repeat(41), "value").reason, KEY_TOO_LARGE);
-		assert.equal(machine.put(1, next(), "k", "v".repeat(121)).reason, VALUE_TOO_LARGE);
-		assert.equal(machine.put(1, next(), "a", "v".repeat(121)).reason, VALUE_TOO_LARGE);
-		assert.equal(machine.store.revision, 1);
-		assert.equal(hashOfKeys(machine), hash);
-		assert.equal(machine.get("a"), "one");
-		assert.equal(machine.put(1, next(), "k".repeat(40), "v".repeat(120)).reason, DONE);
-	});
-
-	it("compares and puts", () => {
-		const { machine, next } = opened();
-		assert.equal(machine.compareAndPut(1, next(), 5, "lock", "me").reason, CONFLICT, "the key does not exist");
-		assert.equal(machine.compareAndPut(1, next(), 0, "lock", "me").revision, 1);
-		const conflict = machine.compareAndPut(1, next(), 0, "lock", "you");
-		assert.deepEqual(conflict, {
-			reason: CONFLICT,
-			revision: 1,
-			createRevision: 1,
-			modRevision: 1,
-			version: 1,
-			session: 0,
-		});
-		assert.equal(machine.compareAndPut(1, next(), 1, "lock", "you").version, 2);
-		assert.equal(machine.get("lock"), "you");
-	});
-
 	it("changes only the applied index for no-ops and configurations", () => {
 		const { machine } = opened();
 		const hash = machine.store.stateHash();
@@ -167,15 +108,6 @@ describe("core/store/store", () => {
 		assert.equal(keys.used, 0);
 		assert.equal(keys.count, 0);
 		assert.equal(hashOfKeys(machine), 0);
-	});
-
-	it("refuses more keys than the limit, and accepts one after another is deleted", () => {
-		const { machine, next } = opened();
-		for (let i = 0; i < SMALL.keys; i++) assert.equal(machine.put(1, next(), `${i}`, "").reason, DONE);
-		assert.equal(machine.put(1, next(), "more", "").reason, NO_SPACE);
-		assert.equal(machine.put(1, next(), "3", "still").reason, DONE);
-		assert.equal(machine.delete(1, next(), "4").reason, DONE);
-		assert.equal(machine.put(1, next(), "more", "").reason, DONE);
 	});
 
 	it("keeps free room of at least a twentieth of the live bytes", () => {

@@ -81,47 +81,36 @@ describe("a lock", () => {
 		assert.deepEqual([ended.length, old.isHeld(), next.isHeld()], [1, false, true]);
 	});
 
-	it("is lost by a holder that is cut off before the next one gets it", async () => {
-		const w = new RecipeWorld(2);
-		const [first, second] = w.programs;
-		const old = held(await w.result(new Lock(first, "printer").acquire(OPTIONS)));
-		const waiting = later(new Lock(second, "printer").acquire(OPTIONS));
-		await w.run(1000);
-		first.cutOff();
-		while (old.isHeld()) {
-			assert.equal(waiting.length, 0, "two programs rely on the lock");
-			await w.run(5);
-		}
-		await w.run(1500);
-		assert.ok(held(waiting[0]).token > old.token);
-	});
-
-	it("is lost in time by a holder that gets its answers late", async () => {
-		const w = new RecipeWorld(2);
-		const [first, second] = w.programs;
-		let lateMs = 0;
-		const slow: Driver = {
-			nowMs: () => first.nowMs(),
-			sleep: (ms) => first.sleep(ms),
-			call: async (timeoutMs, verb) => {
-				const answer = await first.call(timeoutMs, verb);
-				await first.sleep(lateMs);
-				return answer;
-			},
-		};
-		const old = held(await w.result(new Lock(slow, "printer").acquire(OPTIONS)));
-		const waiting = later(new Lock(second, "printer").acquire(OPTIONS));
-		lateMs = 3000;
+	for (const [which, answerMs, cutMs] of [
+		["is cut off", 0, 1000],
 		// The lease is kept alive once, after a third of its time.
-		await w.run((SECONDS * 1000) / 3 + lateMs + 100);
-		first.cutOff();
-		while (old.isHeld()) {
-			assert.equal(waiting.length, 0, "two programs rely on the lock");
-			await w.run(5);
-		}
-		await w.run(1500);
-		assert.ok(held(waiting[0]).token > old.token);
-	});
+		["gets its answers late", 3000, (SECONDS * 1000) / 3 + 3100],
+	] as const)
+		it(`is lost by a holder that ${which}, before the next one gets it`, async () => {
+			const w = new RecipeWorld(2);
+			const [first, second] = w.programs;
+			let lateMs = 0;
+			const slow: Driver = {
+				nowMs: () => first.nowMs(),
+				sleep: (ms) => first.sleep(ms),
+				call: async (timeoutMs, verb) => {
+					const answer = await first.call(timeoutMs, verb);
+					await first.sleep(lateMs);
+					return answer;
+				},
+			};
+			const old = held(await w.result(new Lock(slow, "printer").acquire(OPTIONS)));
+			const waiting = later(new Lock(second, "printer").acquire(OPTIONS));
+			lateMs = answerMs;
+			await w.run(cutMs);
+			first.cutOff();
+			while (old.isHeld()) {
+				assert.equal(waiting.length, 0, "two programs rely on the lock");
+				await w.run(5);
+			}
+			await w.run(1500);
+			assert.ok(held(waiting[0]).token > old.token);
+		});
 
 	it("is not given to a program whose place in the line somebody has deleted", async () => {
 		const w = new RecipeWorld(2);
