@@ -1,18 +1,12 @@
 import assert from "node:assert/strict";
-import { PROFILE_M } from "../../core/limits.ts";
 import { CALM } from "../../sim/options/links.ts";
 import { World } from "../../sim/world/world.ts";
+import { OPTIONS } from "../core/replica/asked-world.ts";
 
 const LONGEST_TIMEOUT_MS = 2400;
 
 function world(seed: number): World {
-	return new World({
-		seed,
-		nodes: 5,
-		limits: PROFILE_M,
-		flashBytes: 512 * 1024,
-		network: { ...CALM, delayMsMax: 5 },
-	});
+	return new World({ ...OPTIONS, seed, nodes: 5, network: { ...CALM, delayMsMax: 5 } });
 }
 
 describe("an election in the simulated world", () => {

@@ -7,7 +7,7 @@ import { CALM } from "../../sim/options/links.ts";
 import { Random } from "../../sim/random.ts";
 import { World } from "../../sim/world/world.ts";
 import { SimulatedClient } from "../core/client/simulated-client.ts";
-import { ask, leaderOf, OPTIONS, started } from "../core/replica/asked-world.ts";
+import { ask, leaderOf, OPTIONS, observe, started } from "../core/replica/asked-world.ts";
 
 /** A flash chip's typical times, and a network like a good Wi-Fi. */
 const PROGRAM_MS = 1;
@@ -30,15 +30,10 @@ export class Site {
 		for (const client of this.clients) assert.equal(ask(w, (done) => client.put("key", "", done)).reason, DONE);
 		// So the next event falls anywhere between two heartbeats.
 		w.run(w.nowMs + w.random.below(600));
-		const nothing = () => {};
-		w.watcher = {
-			booted: nothing,
-			lostPower: nothing,
-			turned: nothing,
-			struck: nothing,
+		observe(w, {
 			sent: () => this.#ofMembers++,
 			traced: (_, event) => this.#times.set(event, [...this.timesOf(event), w.nowMs]),
-		};
+		});
 	}
 
 	timesOf(event: number): readonly number[] {

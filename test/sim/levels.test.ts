@@ -6,20 +6,17 @@ import { drawOptions } from "../../sim/options/options.ts";
 import { NEXT_BUILD, NEXT_LEVEL } from "../../sim/world/builds.ts";
 import { NO_SERVICES } from "../../sim/world/services.ts";
 import type { World } from "../../sim/world/world.ts";
+import { observe } from "../core/replica/asked-world.ts";
 import { reach, seedsUpTo } from "./reach.ts";
 import { buildWorld } from "./updated-world.ts";
 
 const RUNS = 40;
 
 function watch(world: World, updater: Updater): void {
-	world.watcher = {
+	observe(world, {
 		booted: (node) => updater.booted(node),
 		traced: (node, event) => updater.traced(node, event),
-		lostPower: () => {},
-		turned: () => {},
-		sent: () => {},
-		struck: () => {},
-	};
+	});
 }
 
 describe("levels in the simulator", () => {

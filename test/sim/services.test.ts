@@ -13,6 +13,7 @@ import { drawOptions, type Overrides } from "../../sim/options/options.ts";
 import type { NodeQuestion } from "../../sim/world/client.ts";
 import { NO_SERVICES, type Services } from "../../sim/world/services.ts";
 import { World } from "../../sim/world/world.ts";
+import { observe } from "../core/replica/asked-world.ts";
 import { reach, seedsUpTo } from "./reach.ts";
 
 function reachServices(seeds: number, overrides: Overrides, demand: (sum: Services) => void): void {
@@ -79,14 +80,11 @@ describe("services in the simulator", () => {
 		const services: Services = { ...NO_SERVICES };
 		const leases = new Leases(world, services, false);
 		const [node] = world.nodes;
-		world.watcher = {
+		observe(world, {
 			booted: (each) => leases.booted(each),
 			traced: (_node, event, term) => leases.traced(event, term),
-			lostPower: () => {},
 			turned: (each) => leases.turned(each),
-			sent: () => {},
-			struck: () => {},
-		};
+		});
 		world.boot(node);
 		world.run(5000);
 		const raft = node.replica?.member?.raft;

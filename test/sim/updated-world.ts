@@ -4,6 +4,7 @@ import { PROFILE_S } from "../../core/limits.ts";
 import { CALM } from "../../sim/options/links.ts";
 import { NEXT_BUILD } from "../../sim/world/builds.ts";
 import { World } from "../../sim/world/world.ts";
+import { serving } from "../core/replica/asked-world.ts";
 
 export function buildWorld(): World {
 	const world = new World({ seed: 3, nodes: 3, limits: PROFILE_S, flashBytes: 256 * 1024, network: CALM });
@@ -13,10 +14,6 @@ export function buildWorld(): World {
 		// The first node that boots is the first to stand for election.
 		world.run(world.nowMs + 400);
 	}
-	const isServing = (): boolean => {
-		const raft = world.leader()?.replica?.member?.raft;
-		return raft !== undefined && raft.commitIndex >= raft.termStartIndex;
-	};
 	for (let tries = 0; world.leader() !== world.nodes[0] && tries < 20; tries++) {
 		const leader = world.leader();
 		if (leader !== undefined) {
@@ -27,6 +24,6 @@ export function buildWorld(): World {
 		world.run(world.nowMs + 1000);
 	}
 	assert.equal(world.leader(), world.nodes[0], "another node leads");
-	assert.ok(world.runUntil(isServing, world.nowMs + 10_000));
+	serving(world, 10_000);
 	return world;
 }

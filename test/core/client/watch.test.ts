@@ -7,8 +7,8 @@ import { WITH_BEFORE } from "../../../core/watch-flags.ts";
 import { CALM } from "../../../sim/options/links.ts";
 import { ClientEnd } from "../../../sim/world/client-end.ts";
 import { type SimulatedNode, World } from "../../../sim/world/world.ts";
-import { ask, cut, leaderOf, OPTIONS, started } from "../replica/asked-world.ts";
-import { bytesOf, encode } from "../store/machine.ts";
+import { ask, cut, leaderOf, OPTIONS, propose, started } from "../replica/asked-world.ts";
+import { bytesOf } from "../store/machine.ts";
 import { SimulatedClient } from "./simulated-client.ts";
 
 const ALL = bytesOf("\0");
@@ -59,13 +59,6 @@ function begin(nodes = 3, network = CALM): { w: World; client: SimulatedClient; 
 		return answer.revision;
 	};
 	return { w, client, put };
-}
-
-function propose(w: World, client: SimulatedClient, fields: object, key = "", value = ""): void {
-	const { session } = client.client.attempts;
-	const payload = encode({ session: session.id, sequence: session.nextSequence(), ...fields }, key, value);
-	assert.ok((leaderOf(w).replica?.propose(payload, 0, payload.length) ?? -1) > 0);
-	w.run(w.nowMs + 500);
 }
 
 function nodeOf(w: World, told: Told): SimulatedNode {

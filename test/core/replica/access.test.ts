@@ -1,7 +1,7 @@
 /** Every operation of the client protocol is refused without its right. */
 import assert from "node:assert/strict";
+import type { Command } from "../../../core/command.ts";
 import * as commands from "../../../core/command.ts";
-import { Command } from "../../../core/command.ts";
 import { ENTRY_COMMAND } from "../../../core/entry.ts";
 import { PROFILE_S } from "../../../core/limits.ts";
 import { EQUAL, TARGET_VERSION, TRANSACTION_DELETE, TRANSACTION_PUT } from "../../../core/program.ts";
@@ -11,9 +11,9 @@ import { MAY_ADMINISTER, MAY_READ, MAY_WRITE } from "../../../core/replica/kv/us
 import { Store } from "../../../core/store/store.ts";
 import { USERS_BEGIN } from "../../../core/user-keys.ts";
 import * as messages from "../../../core/wire/client-messages.ts";
-import { encode } from "../cbor-x.ts";
+import { encode as cbor } from "../cbor-x.ts";
 import { nameOf, OPERATIONS } from "../store/command-samples.ts";
-import { onFlash, storeOf } from "../store/machine.ts";
+import { bytesOf, encode, onFlash, storeOf } from "../store/machine.ts";
 
 const READER = 1;
 const WRITER = 2;
@@ -29,8 +29,6 @@ const ANSWERS = {
 	responder: { response: new messages.ClientMessage(), page: new Uint8Array(256) },
 } as unknown as Answers;
 
-const text = (value: string) => new TextEncoder().encode(value);
-
 class Room {
 	readonly store: Store;
 	readonly guard: Guard;
@@ -41,30 +39,23 @@ class Room {
 	constructor(store = new Store(PROFILE_S)) {
 		this.store = store;
 		this.guard = new Guard(store, ANSWERS);
-		const register = new Command();
-		register.operation = commands.REGISTER;
-		this.session = this.apply(register);
+		this.session = this.apply({ operation: commands.REGISTER });
 		const rights = [0, MAY_READ, MAY_WRITE, MAY_ADMINISTER, MAY_READ | MAY_WRITE, MAY_READ | MAY_WRITE, 0];
 		for (let user = READER; user <= NOBODY; user++) {
-			const prefix = user === OWNER ? [] : text("door/");
+			const prefix = user === OWNER ? [] : bytesOf("door/");
 			const value = Uint8Array.of(rights[user], ...new Uint8Array(8), prefix.length, ...prefix, 0x61);
 			this.put(Uint8Array.of(...USERS_BEGIN, 0, user), value);
 		}
 	}
 
-	private apply(command: Command, key = new Uint8Array(0), value = new Uint8Array(0)): number {
-		const bytes = commandBytes(command, key, value);
+	private apply(fields: Partial<Command>, key?: Uint8Array, value?: Uint8Array): number {
+		const bytes = encode(fields, key, value);
 		this.store.apply(++this.index, ENTRY_COMMAND, bytes, 0, bytes.length);
 		return this.index;
 	}
 
-	change(operation: number, number = 0, key = new Uint8Array(0), value = new Uint8Array(0)): number {
-		const command = new Command();
-		command.operation = operation;
-		command.session = this.session;
-		command.sequence = ++this.sequence;
-		command.number = number;
-		return this.apply(command, key, value);
+	change(operation: number, number = 0, key?: Uint8Array, value?: Uint8Array): number {
+		return this.apply({ operation, number, session: this.session, sequence: ++this.sequence }, key, value);
 	}
 
 	put(key: Uint8Array, value: Uint8Array): void {
@@ -72,7 +63,7 @@ class Room {
 	}
 
 	/** @returns the users who may make a request */
-	allowed(operation: number, first: Uint8Array, second = new Uint8Array(0), revision = 0): number[] {
+	allowed(operation: number, first: Uint8Array, second: Uint8Array = new Uint8Array(0), revision = 0): number[] {
 		const request = new messages.ClientMessage();
 		request.fields[messages.REQUEST_OPERATION] = operation;
 		request.fields[messages.READ_REQUEST_REVISION] = revision;
@@ -88,21 +79,11 @@ class Room {
 
 	/** @returns the users who may write a command */
 	allowedCommand(operation: number, key = "", value = "", number = 0): number[] {
-		const command = new Command();
-		command.operation = operation;
-		command.number = number;
-		const bytes = commandBytes(command, text(key), text(value));
+		const bytes = encode({ operation, number }, key, value);
 		const allowed = this.allowed(messages.OPERATION_WRITE, bytes);
 		assert.deepEqual(this.allowed(messages.OPERATION_REGISTER, bytes), allowed, "the other way to write");
 		return allowed;
 	}
-}
-
-function commandBytes(command: Command, key: Uint8Array, value: Uint8Array): Uint8Array {
-	const bytes = new Uint8Array(512);
-	command.keyLength = key.length;
-	command.valueLength = value.length;
-	return bytes.slice(0, command.write(bytes, 0, bytes.length, key, value));
 }
 
 const READERS = [READER, ADMINISTRATOR, BOTH, OWNER];
@@ -114,30 +95,30 @@ describe("rights of clients", () => {
 	const none = new Uint8Array(0);
 	const lease = room.change(commands.GRANT, 60);
 	const foreign = room.change(commands.GRANT, 60);
-	room.change(commands.PUT_LEASED, lease, text("door/1"), text("open"));
-	room.change(commands.PUT_LEASED, foreign, text("window"), text("open"));
-	const door = text("door/1");
-	const end = text("door0");
+	room.change(commands.PUT_LEASED, lease, bytesOf("door/1"), bytesOf("open"));
+	room.change(commands.PUT_LEASED, foreign, bytesOf("window"), bytesOf("open"));
+	const door = bytesOf("door/1");
+	const end = bytesOf("door0");
 
 	/** By operation: who may do it with keys of the prefix, and with others. */
 	const operations: { readonly [name: string]: readonly (readonly [number[], number[]])[] } = {
 		GET: [
 			[room.allowed(3, door), READERS],
-			[room.allowed(3, text("doors")), ALL_KEYS],
+			[room.allowed(3, bytesOf("doors")), ALL_KEYS],
 		],
 		FOLLOWER_GET: [
 			[room.allowed(10, door), READERS],
-			[room.allowed(10, text("e")), ALL_KEYS],
+			[room.allowed(10, bytesOf("e")), ALL_KEYS],
 		],
 		LOCAL_GET: [
 			[room.allowed(12, door), READERS],
 			[room.allowed(12, none), ALL_KEYS],
 		],
 		RANGE: [
-			[room.allowed(4, text("door/"), end), READERS],
-			[room.allowed(4, text("door/"), text("door1")), ALL_KEYS],
-			[room.allowed(4, text("door/")), ALL_KEYS],
-			[room.allowed(4, text("door"), end), ALL_KEYS],
+			[room.allowed(4, bytesOf("door/"), end), READERS],
+			[room.allowed(4, bytesOf("door/"), bytesOf("door1")), ALL_KEYS],
+			[room.allowed(4, bytesOf("door/")), ALL_KEYS],
+			[room.allowed(4, bytesOf("door"), end), ALL_KEYS],
 			// A single zero byte is no end (core/store/range.ts).
 			[room.allowed(4, door, Uint8Array.of(0)), ALL_KEYS],
 		],
@@ -247,19 +228,19 @@ describe("rights of clients", () => {
 
 	it("a transaction needs the rights of each of its parts", () => {
 		const allowed = (comparisons: unknown[][], ...parts: unknown[][]) => {
-			const program = [[comparisons.length, parts.length, 0], ...comparisons, ...parts].map((item) => encode(item));
-			const command = new Command();
-			command.operation = commands.TRANSACTION;
-			const bytes = commandBytes(command, Buffer.concat(program), none);
-			return room.allowed(messages.OPERATION_WRITE, bytes);
+			const program = [[comparisons.length, parts.length, 0], ...comparisons, ...parts].map((item) => cbor(item));
+			return room.allowed(
+				messages.OPERATION_WRITE,
+				encode({ operation: commands.TRANSACTION }, Buffer.concat(program)),
+			);
 		};
-		const put = (key: string) => [TRANSACTION_PUT, 0, text(key), text("x")];
-		const compare = (key: string) => [TARGET_VERSION, EQUAL, 1, text(key), none, none];
+		const put = (key: string) => [TRANSACTION_PUT, 0, bytesOf(key), bytesOf("x")];
+		const compare = (key: string) => [TARGET_VERSION, EQUAL, 1, bytesOf(key), none, none];
 		assert.deepEqual(allowed([], put("door/1"), put("door/2")), WRITERS);
 		assert.deepEqual(allowed([], put("door/1"), put("window")), ALL_KEYS);
 		assert.deepEqual(allowed([compare("door/1")], put("door/1")), [ADMINISTRATOR, BOTH, OWNER]);
 		assert.deepEqual(allowed([compare("window")], put("door/1")), ALL_KEYS);
-		assert.deepEqual(allowed([], [TRANSACTION_DELETE, 0, text("door/"), Uint8Array.of(0)]), ALL_KEYS);
+		assert.deepEqual(allowed([], [TRANSACTION_DELETE, 0, bytesOf("door/"), Uint8Array.of(0)]), ALL_KEYS);
 		assert.deepEqual(allowed([], [TRANSACTION_PUT, lease, door, none]), WRITERS);
 		assert.deepEqual(allowed([], put("door/2"), [TRANSACTION_PUT, foreign, door, none]), ALL_KEYS);
 		assert.deepEqual(allowed([], put("\0u\0\x01")), [ADMINISTRATOR]);
@@ -269,7 +250,7 @@ describe("rights of clients", () => {
 		for (const foreignKey of ["", "a", "door", "door0", "window"]) {
 			const flash = new Room(storeOf(onFlash(PROFILE_S)));
 			const id = flash.change(commands.GRANT, 60);
-			const keys = ["door/", "door/1", "door/2", "door/3", "door/4", foreignKey || "door/5"].map(text);
+			const keys = ["door/", "door/1", "door/2", "door/3", "door/4", foreignKey || "door/5"].map(bytesOf);
 			const highest = new Uint8Array(PROFILE_S.keyBytes).fill(0xff);
 			highest.set(keys[0]);
 			for (const key of [...keys, highest]) flash.change(commands.PUT_LEASED, id, key, door);
@@ -288,8 +269,8 @@ describe("rights of clients", () => {
 
 	it("no one changes the rights of clients but an administrator", () => {
 		const key = Uint8Array.of(...USERS_BEGIN, 0, 1);
-		const command = new Command();
-		command.operation = commands.PUT;
-		assert.deepEqual(room.allowed(messages.OPERATION_WRITE, commandBytes(command, key, door)), [ADMINISTRATOR]);
+		assert.deepEqual(room.allowed(messages.OPERATION_WRITE, encode({ operation: commands.PUT }, key, door)), [
+			ADMINISTRATOR,
+		]);
 	});
 });

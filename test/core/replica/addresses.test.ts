@@ -10,7 +10,8 @@ import { firstFingerprint } from "../../../core/replica/format.ts";
 import { Codec } from "../../../core/wire/codec.ts";
 import { Frame } from "../../../core/wire/frame.ts";
 import { CALM } from "../../../sim/options/links.ts";
-import { BASE_ADDRESS, CLUSTER_HIGH, CLUSTER_LOW, PORT, type SimulatedNode, World } from "../../../sim/world/world.ts";
+import { BASE_ADDRESS, CLUSTER_HIGH, CLUSTER_LOW, PORT, World } from "../../../sim/world/world.ts";
+import { raftOf } from "./asked-world.ts";
 
 const TEN_ELECTION_TIMEOUTS_MS = 24_000;
 /** An address that no board ever had. */
@@ -23,20 +24,14 @@ class RouterWorld extends World {
 		this.assertAllFollow("after the first boot");
 	}
 
-	raftOf(node: SimulatedNode) {
-		const raft = node.replica?.member?.raft;
-		assert.ok(raft);
-		return raft;
-	}
-
 	/** Asserts that one node leads, all others follow it, and all have applied the same entries. */
 	private allFollow(): boolean {
 		const leader = this.leader();
 		if (leader === undefined) return false;
-		const { appliedIndex, commitIndex, term, termStartIndex } = this.raftOf(leader);
+		const { appliedIndex, commitIndex, term, termStartIndex } = raftOf(leader);
 		if (commitIndex < termStartIndex) return false;
 		return this.nodes.every((node) => {
-			const raft = this.raftOf(node);
+			const raft = raftOf(node);
 			const isHeard = node === leader || node.clock.milliseconds() - raft.leaderHeardMs < 600;
 			return raft.term === term && raft.leader >= 0 && isHeard && raft.appliedIndex === appliedIndex;
 		});
@@ -136,7 +131,7 @@ describe("the router gives boards each other's addresses", () => {
 				world.crash(dead);
 				// The first request for the vote goes to the old address.
 				for (let transfers = 0; transfers < 2 && world.leader() !== target; transfers++) {
-					world.raftOf(world.leader() ?? assert.fail()).transferLeadership(world.raftOf(target).self, NO_CALL);
+					raftOf(world.leader() ?? assert.fail()).transferLeadership(raftOf(target).self, NO_CALL);
 					world.run(world.nowMs + 10_000);
 				}
 				assert.equal(world.leader()?.id, target.id, `seed ${seed}`);

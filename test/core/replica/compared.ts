@@ -2,23 +2,15 @@
 import assert from "node:assert/strict";
 import { EVENT_DIFFERS, EVENT_REBUILT } from "../../../core/events.ts";
 import { DONE, STATE_DIFFERS } from "../../../core/reasons.ts";
-import type { Member } from "../../../core/replica/member.ts";
-import { PeerRow } from "../../../core/replica/status/peer-row.ts";
 import { HELLO_FLAG } from "../../../core/wire/frame.ts";
-import { PEER_DIFFERENCE, PEER_ID } from "../../../core/wire/status.ts";
+import { PEER_DIFFERENCE } from "../../../core/wire/status.ts";
 import { flipValue } from "../../../sim/faults/memory-strikes.ts";
 import { type SimulatedNode, World } from "../../../sim/world/world.ts";
 import { SimulatedClient } from "../client/simulated-client.ts";
-import { ask, OPTIONS, started } from "./asked-world.ts";
+import { ask, memberOf, OPTIONS, observe, rowOf, started, takeSnapshot } from "./asked-world.ts";
 
 /** Leaders start a comparison at this interval; differences are resolved soon after. */
 export const PERIOD_MS = 12_000;
-
-export function memberOf(node: SimulatedNode): Member {
-	const member = node.replica?.member;
-	assert.ok(member);
-	return member;
-}
 
 export function hashOf(node: SimulatedNode): number {
 	return memberOf(node).store.stateHash();
@@ -33,17 +25,12 @@ export class Compared extends World {
 
 	constructor(nodes: number, witnesses = 0, seed = OPTIONS.seed, quietAfterMs = 0) {
 		super({ ...OPTIONS, nodes, witnesses, seed, quietAfterMs });
-		const nothing = () => undefined;
-		this.watcher = {
-			booted: nothing,
-			lostPower: nothing,
-			turned: nothing,
+		observe(this, {
 			sent: ({ address }, bytes) => {
 				if ((bytes[0] & HELLO_FLAG) !== 0) this.hellos.push({ to: bytes[7], from: address, bytes: bytes.slice() });
 			},
-			struck: nothing,
 			traced: ({ id }, event, a, b) => this.told.push({ id, event, reason: event === EVENT_DIFFERS ? b : a }),
-		};
+		});
 		started(this);
 		this.client = new SimulatedClient(this, 1, 1);
 		for (const key of ["a", "b", "key"]) this.put(key, "value");
@@ -68,21 +55,12 @@ export class Compared extends World {
 
 	/** @returns what one node believes another node to differ in */
 	difference(node: SimulatedNode, other: SimulatedNode): number {
-		const row = new PeerRow();
-		const { raft } = memberOf(node);
-		for (let slot = 0; slot < raft.configuration.count; slot++)
-			if (row.fill(raft, slot) && row.fields[PEER_ID] === other.id) return row.fields[PEER_DIFFERENCE];
-		return -1;
+		return rowOf(node, other.id)[PEER_DIFFERENCE];
 	}
 }
 
 /** Flips a bit in a node's memory, then optionally takes a snapshot of that state before any node notices. */
 export function spoil(world: Compared, node: SimulatedNode, hasSnapshot: boolean): void {
 	flipValue(memberOf(node).store, 0);
-	if (!hasSnapshot) return;
-	const { snapshots } = memberOf(node);
-	const { taken } = snapshots;
-	snapshots.take();
-	world.wake(node, 0);
-	assert.ok(world.runUntil(() => snapshots.taken > taken, world.nowMs + 1000));
+	if (hasSnapshot) takeSnapshot(world, node);
 }

@@ -5,8 +5,8 @@ import { EVENT_DIFFERS } from "../../../core/events.ts";
 import { RECORD_HEADER_BYTES } from "../../../core/journal/medium/layout.ts";
 import { OLD_IMAGE } from "../../../core/journal/status.ts";
 import { recordsOf } from "../../../sim/faults/rot-strikes.ts";
-import { followerOf, leaderOf } from "./asked-world.ts";
-import { Compared, hashOf, memberOf, PERIOD_MS } from "./compared.ts";
+import { followerOf, leaderOf, memberOf } from "./asked-world.ts";
+import { Compared, hashOf, PERIOD_MS } from "./compared.ts";
 
 describe("a cluster", () => {
 	it("keeps its leader while an erase on it takes 400 ms", () => {

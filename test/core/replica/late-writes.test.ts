@@ -9,8 +9,7 @@ import { CLIENT_ID, RECEIVER_AT } from "../../../core/wire/frame.ts";
 import { Guest, OWNER, type Verb } from "../../../sim/rights/guest.ts";
 import { put } from "../../../sim/rights/verbs.ts";
 import { World } from "../../../sim/world/world.ts";
-import { leaderOf, OPTIONS, started } from "./asked-world.ts";
-import { memberOf } from "./compared.ts";
+import { leaderOf, memberOf, OPTIONS, started } from "./asked-world.ts";
 
 const close: Verb = (client, call) => client.close(call);
 

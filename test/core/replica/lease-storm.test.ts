@@ -6,22 +6,10 @@ import { transferLeadership } from "../../../core/raft/rules/transfer.ts";
 import { Holders } from "../../../sim/actors/holders.ts";
 import { Random } from "../../../sim/random.ts";
 import { NO_SERVICES } from "../../../sim/world/services.ts";
-import { type SimulatedNode, type Watcher, World } from "../../../sim/world/world.ts";
-import { cut, OPTIONS, started } from "./asked-world.ts";
+import { World } from "../../../sim/world/world.ts";
+import { cut, OPTIONS, observe, started } from "./asked-world.ts";
 
 const MINUTES = 6;
-
-class Judge implements Watcher {
-	holders: Holders | null = null;
-	booted(): void {}
-	lostPower(): void {}
-	turned(node: SimulatedNode): void {
-		this.holders?.turned(node);
-	}
-	sent(): void {}
-	traced(): void {}
-	struck(): void {}
-}
 
 /** Does something to a node, mostly to the leader, that ends within three seconds. */
 function strike(w: World, random: Random): void {
@@ -48,11 +36,9 @@ describe("leases in a storm", () => {
 		it(`live as long as their holders were promised, seed ${seed}`, () => {
 			const random = new Random(seed);
 			const w = started(new World({ ...OPTIONS, seed, nodes: 3 }));
-			const judge = new Judge();
-			w.watcher = judge;
 			const services = { ...NO_SERVICES };
 			const holders = new Holders(w, services, seed, 6);
-			judge.holders = holders;
+			observe(w, { turned: (node) => holders.turned(node) });
 			const endMs = w.nowMs + MINUTES * 60_000;
 			while (w.nowMs < endMs) {
 				w.run(w.nowMs + random.between(500, 6000));

@@ -3,19 +3,13 @@ import assert from "node:assert/strict";
 import { keepAlive } from "../../../core/client/leases.ts";
 import { NO_CALL } from "../../../core/raft/data/proposals.ts";
 import { DONE } from "../../../core/reasons.ts";
-import type { Member } from "../../../core/replica/member.ts";
 import { Random } from "../../../sim/random.ts";
 import { type SimulatedNode, World } from "../../../sim/world/world.ts";
 import { SimulatedClient } from "../client/simulated-client.ts";
-import { ask, cut, leaderOf, OPTIONS, started } from "./asked-world.ts";
+import { ask, cut, leaderOf, memberOf, OPTIONS, started } from "./asked-world.ts";
 import { Grants } from "./leasing-world.ts";
 
 const OUTAGE_MS = 4000;
-
-function memberOf(node: SimulatedNode): Member {
-	assert.ok(node.replica?.member);
-	return node.replica.member;
-}
 
 /** A cluster with one lease, which is recorded as `put` with `ttlSeconds` does it, unless another record is given. */
 class Site {

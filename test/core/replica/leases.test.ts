@@ -2,16 +2,15 @@
 import assert from "node:assert/strict";
 import { readIntegers } from "../../../core/bytes.ts";
 import { keepAlive, leases, timeToLive } from "../../../core/client/leases.ts";
-import { type Configuration, DRIFT_PER_MILLE } from "../../../core/configuration.ts";
+import { DRIFT_PER_MILLE } from "../../../core/configuration.ts";
 import { CANDIDATE, LEADER } from "../../../core/raft/data/role.ts";
 import { DONE, KEY_NOT_FOUND, LEASE_NOT_FOUND } from "../../../core/reasons.ts";
 import { LeaseClock, WAITS } from "../../../core/replica/kv/lease-clock.ts";
 import { LEASE_COLUMNS } from "../../../core/replica/kv/lease-reads.ts";
-import type { Member } from "../../../core/replica/member.ts";
 import { PAGE_PAIR, PageReader } from "../../../core/wire/page.ts";
 import { type SimulatedNode, World } from "../../../sim/world/world.ts";
 import { type SimulatedAnswer, SimulatedClient } from "../client/simulated-client.ts";
-import { ask, cut, leaderOf, OPTIONS, started } from "./asked-world.ts";
+import { ask, cut, leaderOf, memberOf, OPTIONS, started } from "./asked-world.ts";
 import { Grants } from "./leasing-world.ts";
 
 const TTL = 10;
@@ -27,12 +26,6 @@ interface Setting {
 function set(nodes = 3, world = new World({ ...OPTIONS, nodes })): Setting {
 	const w = started(world);
 	return { w, client: new SimulatedClient(w, 1, 1), grants: new Grants(w) };
-}
-
-function memberOf(node: SimulatedNode): Member {
-	const member = node.replica?.member;
-	assert.ok(member);
-	return member;
 }
 
 function hasLease(w: World, lease: number): boolean {
@@ -294,17 +287,9 @@ describe("leases with a long time to live", () => {
 	});
 });
 
-class RestingWorld extends World {
-	override configuration(): Configuration {
-		const configuration = super.configuration();
-		configuration.quietAfterMs = 1000;
-		return configuration;
-	}
-}
-
 describe("a cluster with leases", () => {
 	it("quiesces only after the last lease has ended", () => {
-		const { w, grants } = set(3, new RestingWorld({ ...OPTIONS, nodes: 3 }));
+		const { w, grants } = set(3, new World({ ...OPTIONS, nodes: 3, quietAfterMs: 1000 }));
 		const lease = grants.grant(TTL);
 		const isAtRest = (): boolean => w.nodes.every((node) => memberOf(node).raft.isQuiesced);
 		assert.ok(w.runUntil(isAtRest, w.nowMs + 30_000));

@@ -5,6 +5,7 @@ import { type Limits, PROFILE_S } from "../../../core/limits.ts";
 import { CALM } from "../../../sim/options/links.ts";
 import { NEXT_BUILD, NEXT_ENTRY } from "../../../sim/world/builds.ts";
 import { PORT, type SimulatedNode, World, type WorldOptions } from "../../../sim/world/world.ts";
+import { serving } from "./asked-world.ts";
 
 export const SMALL: Limits = { ...PROFILE_S, snapshotEvery: PROFILE_S.logEntries };
 
@@ -23,12 +24,7 @@ export class Cluster {
 	}
 
 	leader(): SimulatedNode {
-		const isServing = (): boolean => {
-			const raft = this.world.leader()?.replica?.member?.raft;
-			return raft !== undefined && raft.commitIndex >= raft.termStartIndex;
-		};
-		assert.ok(this.world.runUntil(isServing, this.world.nowMs + 20_000), "nobody leads");
-		return this.world.leader()!;
+		return serving(this.world);
 	}
 
 	node(id: number): SimulatedNode {

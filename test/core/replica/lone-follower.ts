@@ -3,7 +3,7 @@
  * the follower receives and in which order.
  */
 import assert from "node:assert/strict";
-import { Command, PUT, REGISTER } from "../../../core/command.ts";
+import { PUT, REGISTER } from "../../../core/command.ts";
 import { Configuration, ROLE_VOTER } from "../../../core/configuration.ts";
 import { ENTRY_COMMAND, ENTRY_HEADER_BYTES, ENTRY_NO_OP, writeEntryHeader } from "../../../core/entry.ts";
 import { HIGHEST_LEVEL } from "../../../core/level.ts";
@@ -29,6 +29,7 @@ import { BODY_OFFSET, Frame } from "../../../core/wire/frame.ts";
 import { portsWith } from "../../../sim/bench/node.ts";
 import { MemoryFlash } from "../../../sim/flash/memory-flash.ts";
 import { SimulatedNetwork } from "../../../sim/world/network.ts";
+import { encode } from "../store/machine.ts";
 
 /** A row that the follower sent. */
 export interface Answer {
@@ -54,28 +55,11 @@ export function noOp(term: number): Uint8Array {
 }
 
 export function register(term: number): Uint8Array {
-	return command(term, REGISTER, 0, 0, "", "");
+	return entry(ENTRY_COMMAND, term, encode({ operation: REGISTER, nonceHigh: 1, nonceLow: 2 }));
 }
 
 export function put(term: number, session: number, sequence: number, key: string, value: string): Uint8Array {
-	return command(term, PUT, session, sequence, key, value);
-}
-
-function command(
-	term: number,
-	operation: number,
-	session: number,
-	sequence: number,
-	key: string,
-	value: string,
-): Uint8Array {
-	const written = new Command();
-	Object.assign(written, { operation, session, sequence, nonceHigh: 1, nonceLow: 2 });
-	written.keyLength = key.length;
-	written.valueLength = value.length;
-	const bytes = new Uint8Array(1024);
-	const end = written.write(bytes, 0, bytes.length, Buffer.from(key), Buffer.from(value));
-	return entry(ENTRY_COMMAND, term, bytes.slice(0, end));
+	return entry(ENTRY_COMMAND, term, encode({ operation: PUT, session, sequence }, key, value));
 }
 
 export class LoneFollower {

@@ -2,7 +2,6 @@
 
 import assert from "node:assert/strict";
 import { LINEARIZABLE, LOCAL, rangeFrom } from "../../../core/client/node-calls.ts";
-import type { Configuration } from "../../../core/configuration.ts";
 import { CANDIDATE, LEADER } from "../../../core/raft/data/role.ts";
 import { heldSinceMs } from "../../../core/raft/rules/lease.ts";
 import { DONE, KEY_NOT_FOUND, REVISION_NOT_REACHED, UNREACHABLE } from "../../../core/reasons.ts";
@@ -13,15 +12,6 @@ import { type SimulatedAnswer, SimulatedClient } from "../client/simulated-clien
 import { ask, askNode, cut, followerOf, get, key, leaderOf, OPTIONS, started, statusOf } from "./asked-world.ts";
 
 const LEASE_MS = 1000;
-
-class LeasingWorld extends World {
-	override configuration(): Configuration {
-		const configuration = super.configuration();
-		configuration.leaseMs = LEASE_MS;
-		assert.ok(configuration.isSound());
-		return configuration;
-	}
-}
 
 describe("reads of whole replicas", () => {
 	it("are served by followers, and miss no acknowledged write", () => {
@@ -130,7 +120,8 @@ describe("reads of whole replicas", () => {
 	});
 
 	it("cost no message between members under a lease, and end with the lease", () => {
-		const w = started(new LeasingWorld({ ...OPTIONS, nodes: 3 }));
+		const w = started(new World({ ...OPTIONS, nodes: 3, leaseMs: LEASE_MS }));
+		assert.ok(w.configuration().isSound());
 		const client = new SimulatedClient(w, 1, 1);
 		assert.equal(ask(w, (answered) => client.put("key", "a", answered)).reason, DONE);
 		const leader = leaderOf(w);

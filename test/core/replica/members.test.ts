@@ -3,7 +3,7 @@
  * one is replaced, and each board in turn is renewed. The committed configuration survives a restart of all boards.
  */
 import assert from "node:assert/strict";
-import { Command, REGISTER } from "../../../core/command.ts";
+import { REGISTER } from "../../../core/command.ts";
 import { Configuration, NOBODY, ROLE_LEARNER, ROLE_NONE, ROLE_VOTER } from "../../../core/configuration.ts";
 import { DATAGRAM_BYTES, type Limits, PROFILE_M } from "../../../core/limits.ts";
 import { NO_CALL } from "../../../core/raft/data/proposals.ts";
@@ -13,13 +13,13 @@ import type { Replica } from "../../../core/replica/replica.ts";
 import { loadSnapshot } from "../../../core/replica/snapshot/load.ts";
 import { Store } from "../../../core/store/store.ts";
 import { STATUS_MEMBER_ROLE } from "../../../core/wire/status.ts";
-import { CALM } from "../../../sim/options/links.ts";
 import { PORT, type SimulatedNode, World } from "../../../sim/world/world.ts";
 import { configurationTextOf } from "../raft/configurations.ts";
 import { hearVoters } from "../raft/heard.ts";
+import { encode } from "../store/machine.ts";
+import { booted, OPTIONS, serving, statusOf } from "./asked-world.ts";
 
 const SMALL: Limits = { ...PROFILE_M, snapshotEvery: 256, logEntries: 128 };
-const EMPTY = new Uint8Array(0);
 
 /** A cluster and its administrator. */
 class Cluster {
@@ -27,20 +27,12 @@ class Cluster {
 	private number = 0;
 
 	constructor(nodes: number, limits: Limits = PROFILE_M) {
-		this.world = new World({ seed: 7, nodes, limits, flashBytes: 512 * 1024, network: CALM });
-		for (const node of this.world.nodes) this.world.boot(node);
+		this.world = booted(new World({ ...OPTIONS, seed: 7, nodes, limits }));
 		this.awaitLeader();
 	}
 
 	awaitLeader(): Replica {
-		const isServing = (): boolean => {
-			const raft = this.world.leader()?.replica?.member?.raft;
-			return raft !== undefined && raft.commitIndex >= raft.termStartIndex;
-		};
-		assert.ok(this.world.runUntil(isServing, this.world.nowMs + 20_000), "nobody leads");
-		const replica = this.world.leader()?.replica;
-		assert.ok(replica);
-		return replica;
+		return serving(this.world).replica ?? assert.fail();
 	}
 
 	pass(ms: number): void {
@@ -88,17 +80,12 @@ class Cluster {
 
 	/** Adds some entries to the log. */
 	write(count: number): void {
-		const command = new Command();
-		const bytes = new Uint8Array(100);
-		command.operation = REGISTER;
 		for (let i = 0; i < count; i++) {
-			command.nonceHigh = 1;
-			command.nonceLow = ++this.number;
-			const length = command.write(bytes, 0, bytes.length, EMPTY, EMPTY);
+			const bytes = encode({ operation: REGISTER, nonceHigh: 1, nonceLow: ++this.number });
 			let done = false;
 			const replica = this.awaitLeader();
 			replica.application = { answered: () => (done = true) };
-			if (replica.propose(bytes, 0, length) < 0) continue;
+			if (replica.propose(bytes, 0, bytes.length) < 0) continue;
 			assert.ok(this.world.runUntil(() => done, this.world.nowMs + 10_000));
 		}
 	}
@@ -132,13 +119,6 @@ function copyInto(next: Configuration, current: Configuration): Configuration {
 function sorted(configuration: Configuration): Configuration {
 	const next = new Configuration(Math.max(configuration.count, 1));
 	return copyInto(next, configuration);
-}
-
-/** @returns the role that a board reports for itself */
-function memberRoleOf(node: SimulatedNode): number {
-	assert.ok(node.replica);
-	node.replica.status.fill();
-	return node.replica.status.fields[STATUS_MEMBER_ROLE];
 }
 
 describe("members of whole replicas", () => {
@@ -235,10 +215,10 @@ describe("members of whole replicas", () => {
 		// A datagram to an unknown address stops the simulated world. This happened to a real board once.
 		cluster.pass(100);
 		world.boot(lost);
-		assert.equal(memberRoleOf(lost), ROLE_VOTER);
+		assert.equal(statusOf(lost)[STATUS_MEMBER_ROLE], ROLE_VOTER);
 		const isTold = () => lost.replica?.member?.raft.configuration.slotOf(lost.id) === NOBODY;
 		assert.ok(world.runUntil(isTold, world.nowMs + 1000));
-		assert.equal(memberRoleOf(lost), ROLE_NONE);
+		assert.equal(statusOf(lost)[STATUS_MEMBER_ROLE], ROLE_NONE);
 	});
 
 	it("are stored in a snapshot as committed at its index, not as the log's end has them", () => {

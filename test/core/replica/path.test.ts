@@ -8,11 +8,11 @@ import { PROFILE_M } from "../../../core/limits.ts";
 import { ENTRIES_BYTES_MAX } from "../../../core/raft/data/paths.ts";
 import { SNAPSHOT } from "../../../core/raft/data/progress.ts";
 import { DONE } from "../../../core/reasons.ts";
-import { PeerRow } from "../../../core/replica/status/peer-row.ts";
-import { PEER_BYTES, PEER_ID, PEER_SILENT_MS, PEER_UNANSWERED } from "../../../core/wire/status.ts";
+import { PEER_BYTES, PEER_SILENT_MS, PEER_UNANSWERED } from "../../../core/wire/status.ts";
 import { CALM } from "../../../sim/options/links.ts";
 import { PORT, type SimulatedNode, World } from "../../../sim/world/world.ts";
 import { SimulatedClient } from "../client/simulated-client.ts";
+import { ask, observe, raftOf, rowOf, serving } from "./asked-world.ts";
 
 /** Small enough that the log on flash holds less than a thousand entries. */
 const SMALL_FLASH_BYTES = 192 * 1024;
@@ -29,14 +29,8 @@ class NarrowWorld extends World {
 		this.serving();
 	}
 
-	/** @returns the leader, once it has committed an entry of its term */
 	serving(): SimulatedNode {
-		const isServing = (): boolean => {
-			const raft = this.leader()?.replica?.member?.raft;
-			return raft !== undefined && raft.commitIndex >= raft.termStartIndex;
-		};
-		assert.ok(this.runUntil(isServing, this.nowMs + 10_000), "no leader has committed an entry of its term");
-		return this.leader() as SimulatedNode;
+		return serving(this, 10_000);
 	}
 
 	/** A member that is not the leader, the last one of them. */
@@ -53,43 +47,29 @@ class NarrowWorld extends World {
 
 	put(count: number, length: number): void {
 		for (let i = 0; i < count; i++) {
-			let reason = -1;
-			const value = "v".repeat(length);
 			const key = `key${this.puts++ % 40}`;
-			assert.ok(this.client.put(key, value, (answer) => (reason = answer.reason)));
-			this.runUntil(() => reason >= 0, this.nowMs + 20_000);
-			assert.equal(reason, DONE);
+			assert.equal(ask(this, (done) => this.client.put(key, "v".repeat(length), done)).reason, DONE);
 		}
-	}
-
-	raftOf(node: SimulatedNode) {
-		const raft = node.replica?.member?.raft;
-		assert.ok(raft);
-		return raft;
 	}
 
 	/** Asserts that the node applies everything that the leader has committed, within this time. */
 	assertCaughtUp(node: SimulatedNode, withinMs: number): void {
-		const leader = this.raftOf(this.serving());
-		const isThere = (): boolean => this.raftOf(node).appliedIndex >= leader.log.lastIndex;
+		const leader = raftOf(this.serving());
+		const isThere = (): boolean => raftOf(node).appliedIndex >= leader.log.lastIndex;
 		assert.ok(
 			this.runUntil(isThere, this.nowMs + withinMs),
-			`node ${node.id} is stuck at ${this.raftOf(node).appliedIndex}`,
+			`node ${node.id} is stuck at ${raftOf(node).appliedIndex}`,
 		);
 	}
 
 	bytesTo(node: SimulatedNode): number {
-		const raft = this.raftOf(this.serving());
+		const raft = raftOf(this.serving());
 		return raft.progress.paths.bytes[raft.slots.find(node.id, node.incarnation)];
 	}
 
 	/** The leader's row about a member. */
 	rowOf(node: SimulatedNode): Float64Array {
-		const row = new PeerRow();
-		const raft = this.raftOf(this.serving());
-		for (let slot = 0; slot < raft.configuration.count; slot++)
-			if (row.fill(raft, slot) && row.fields[PEER_ID] === node.id) return row.fields;
-		return assert.fail("no such member");
+		return rowOf(this.serving(), node.id);
 	}
 }
 
@@ -132,7 +112,7 @@ describe("whole replicas on paths with a small MTU", () => {
 	it("lets the next leader commit although the previous one died in between", () => {
 		const { node, w } = returned(30, 100, 1252);
 		w.run(w.nowMs + 100);
-		assert.ok(w.raftOf(node).appliedIndex < 30);
+		assert.ok(raftOf(node).appliedIndex < 30);
 		assertNextLeads(w);
 		w.assertCaughtUp(node, 3000);
 	});
@@ -140,10 +120,10 @@ describe("whole replicas on paths with a small MTU", () => {
 	for (const bytes of [1252, 548, 300])
 		it(`delivers entries that the leader reads from flash, ${bytes} bytes at most`, () => {
 			const { node, w } = returned(600, 100, bytes);
-			const leader = w.raftOf(w.serving());
+			const leader = raftOf(w.serving());
 			assert.ok(leader.log.baseIndex === 0 && leader.log.firstCached > 100, "the entries are still in RAM");
 			w.assertCaughtUp(node, 10_000);
-			assert.equal(w.raftOf(node).snapshot.index, 0);
+			assert.equal(raftOf(node).snapshot.index, 0);
 			assertNextLeads(w);
 		});
 
@@ -156,7 +136,7 @@ describe("whole replicas on paths with a small MTU", () => {
 		for (const one of w.nodes) if (one.replica !== null) w.crash(one);
 		w.narrow(548);
 		for (const one of w.nodes) if (!one.joins) w.boot(one);
-		assert.ok(w.raftOf(leader).log.firstCached > w.raftOf(leader).log.lastIndex);
+		assert.ok(raftOf(leader).log.firstCached > raftOf(leader).log.lastIndex);
 		w.serving();
 		w.assertCaughtUp(node, 10_000);
 	});
@@ -165,9 +145,9 @@ describe("whole replicas on paths with a small MTU", () => {
 		it(`delivers a snapshot to a member that is far behind, ${bytes} bytes at most`, () => {
 			const { node, w } = returned(1200, 100, bytes, 0, SMALL_FLASH_BYTES);
 			const leader = w.serving();
-			assert.ok(w.raftOf(leader).log.baseIndex > 100, "the log still holds the entries that the member lacks");
+			assert.ok(raftOf(leader).log.baseIndex > 100, "the log still holds the entries that the member lacks");
 			w.assertCaughtUp(node, 20_000);
-			assert.ok(w.raftOf(node).snapshot.index > 0);
+			assert.ok(raftOf(node).snapshot.index > 0);
 			assertNextLeads(w);
 		});
 
@@ -190,7 +170,7 @@ describe("whole replicas on paths with a small MTU", () => {
 	it("lets a witness catch up, from RAM and from flash", () => {
 		for (const puts of [60, 600]) {
 			const { node, w } = returned(puts, 100, 200, 1);
-			assert.ok(w.raftOf(node).isWitness);
+			assert.ok(raftOf(node).isWitness);
 			// The other member keeps the state. Its entries are longer than the path carries.
 			for (const from of w.nodes)
 				for (const to of w.nodes) if (from !== node && to !== node) w.links.widen(from.address, to.address);
@@ -218,7 +198,7 @@ describe("whole replicas on paths with a small MTU", () => {
 		const [one, other] = w.nodes.filter((node) => node !== leader && !node.joins);
 		for (const node of [one, other]) w.crash(node);
 		w.put(600, 100);
-		const raft = w.raftOf(leader);
+		const raft = raftOf(leader);
 		const { progress } = raft;
 		const placeOf = ({ id, incarnation }: SimulatedNode): number => raft.slots.find(id, incarnation);
 		for (const node of [one, other]) progress.enterProbe(placeOf(node), 3);
@@ -226,14 +206,9 @@ describe("whole replicas on paths with a small MTU", () => {
 		progress.hasPaths = true;
 		raft.appendsDue = true;
 		const longest = new Map<number, number>();
-		w.watcher = {
-			booted: () => {},
-			lostPower: () => {},
-			turned: () => {},
-			traced: () => {},
-			struck: () => {},
+		observe(w, {
 			sent: (_node, bytes, length) => longest.set(bytes[7], Math.max(longest.get(bytes[7]) ?? 0, length)),
-		};
+		});
 		w.wake(leader, 0);
 		w.run(w.nowMs + 10);
 		w.watcher = null;
@@ -291,10 +266,10 @@ describe("whole replicas on paths with a small MTU", () => {
 		const leader = w.serving();
 		w.run(w.nowMs + 10_000);
 		// No chunk of 256 bytes gets through.
-		const raft = w.raftOf(leader);
+		const raft = raftOf(leader);
 		const slot = raft.slots.find(node.id, node.incarnation);
 		assert.equal(raft.progress.state[slot], SNAPSHOT);
-		assert.equal(w.raftOf(node).leader, w.raftOf(node).slots.find(leader.id, leader.incarnation));
+		assert.equal(raftOf(node).leader, raftOf(node).slots.find(leader.id, leader.incarnation));
 		assert.ok(w.rowOf(node)[PEER_UNANSWERED] > 20);
 		assert.equal(w.leader(), leader);
 	});

@@ -7,6 +7,7 @@ import { repeatVoteRequests } from "../../../core/replica/placement/repeated-vot
 import { CALM } from "../../../sim/options/links.ts";
 import { type SimulatedNode, World, type WorldOptions } from "../../../sim/world/world.ts";
 import { World as Rafts } from "../raft/world.ts";
+import { observe } from "./asked-world.ts";
 
 /** @returns three nodes, the leader first, and the ids of the targets of all transfers */
 function led(options: Partial<WorldOptions>) {
@@ -14,7 +15,7 @@ function led(options: Partial<WorldOptions>) {
 	const targets: number[] = [];
 	const traced = ({ replica }: SimulatedNode, event: number, _term: number, slot: number) =>
 		event === EVENT_TRANSFER_BEGIN && targets.push(replica?.member?.raft.slots.ids[slot] ?? 0);
-	world.watcher = { booted() {}, lostPower() {}, turned() {}, sent() {}, struck() {}, traced };
+	observe(world, { traced });
 	for (const node of world.nodes) world.boot(node);
 	world.run(5000);
 	const leader = world.leader() as SimulatedNode;

@@ -6,6 +6,7 @@ import { type Firmware, PHASE_CONFIRMED, PHASE_ON_TRIAL } from "../../../core/po
 import { BUILD } from "../../../core/raft/data/levels.ts";
 import { DONE } from "../../../core/reasons.ts";
 import { PORT, type SimulatedNode, type WorldOptions } from "../../../sim/world/world.ts";
+import { raftOf } from "./asked-world.ts";
 import { Cluster } from "./level-cluster.ts";
 
 const LOW = 3;
@@ -17,7 +18,6 @@ function lowCluster(options: Partial<WorldOptions> = {}, updated: readonly numbe
 	return new Cluster(updated, { spares: 0, level: LOW, raisesItself: true, ...options });
 }
 
-const raftOf = (node: SimulatedNode) => node.replica!.member!.raft;
 const followerOf = (cluster: Cluster) => cluster.world.nodes.find((node) => node !== cluster.leader())!;
 
 /** @returns the levels that the running members have after that time, each once */

@@ -19,8 +19,7 @@ import {
 import { rowsOf } from "../../../platform/node/client/answers.ts";
 import { type SimulatedNode, World } from "../../../sim/world/world.ts";
 import { SimulatedClient } from "../client/simulated-client.ts";
-import { ask, askNode, followerOf, leaderOf, OPTIONS, started } from "./asked-world.ts";
-import { memberOf } from "./compared.ts";
+import { ask, askNode, followerOf, leaderOf, memberOf, OPTIONS, started } from "./asked-world.ts";
 
 function cluster() {
 	const world = started(new World({ ...OPTIONS, nodes: 3 }));

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { Command, PUT, REGISTER } from "../../../core/command.ts";
+import { type Command, PUT, REGISTER } from "../../../core/command.ts";
 import { Configuration, ROLE_VOTER, ROLE_WITNESS } from "../../../core/configuration.ts";
 import { statusName, UNFORMATTED } from "../../../core/journal/status.ts";
 import { PROFILE_M } from "../../../core/limits.ts";
@@ -17,8 +17,9 @@ import {
 import { Replica } from "../../../core/replica/replica.ts";
 import { portsWith } from "../../../sim/bench/node.ts";
 import { MemoryFlash } from "../../../sim/flash/memory-flash.ts";
-import { CALM } from "../../../sim/options/links.ts";
 import { type SimulatedNode, World } from "../../../sim/world/world.ts";
+import { encode, Machine } from "../store/machine.ts";
+import { booted, followerOf, OPTIONS, serving } from "./asked-world.ts";
 
 const SIZE = 1024 * 1024;
 const NEW = { clusterHigh: 7, clusterLow: 9, id: 1, incarnation: 2 };
@@ -27,18 +28,13 @@ function blank(): MemoryFlash {
 	return new MemoryFlash(SIZE, 4096);
 }
 
-const encoder = new TextEncoder();
-const NOTHING = new Uint8Array(0);
-
 /** The leader commits a command. @returns the index of its entry, which is the id of the new session */
-function commit(world: World, leader: SimulatedNode, fields: Partial<Command>, key = NOTHING, value = NOTHING): number {
-	const command = Object.assign(new Command(), fields, { keyLength: key.length, valueLength: value.length });
-	const bytes = new Uint8Array(200);
-	const length = command.write(bytes, 0, bytes.length, key, value);
+function commit(world: World, leader: SimulatedNode, fields: Partial<Command>, key = "", value = ""): number {
+	const bytes = encode(fields, key, value);
 	const replica = leader.replica!;
 	let reason = -1;
 	replica.application = { answered: (_call, why) => (reason = why) };
-	assert.ok(replica.propose(bytes, 0, length) >= 0);
+	assert.ok(replica.propose(bytes, 0, bytes.length) >= 0);
 	world.wake(leader, 0);
 	assert.ok(world.runUntil(() => reason >= 0, world.nowMs + 10_000));
 	assert.equal(reason, DONE);
@@ -50,20 +46,14 @@ function registerSession(world: World, leader: SimulatedNode): number {
 }
 
 function put(world: World, leader: SimulatedNode, session: number, sequence: number, key: string, value: string): void {
-	commit(world, leader, { operation: PUT, session, sequence }, encoder.encode(key), encoder.encode(value));
+	commit(world, leader, { operation: PUT, session, sequence }, key, value);
 }
 
 /** Runs three members and writes. Returns the flash of a member that has everything and of one that was down. */
 function lostCluster(): { full: MemoryFlash; behind: MemoryFlash; session: number; revision: number } {
-	const world = new World({ seed: 3, nodes: 3, spares: 0, limits: PROFILE_M, flashBytes: SIZE, network: CALM });
-	for (const node of world.nodes) world.boot(node);
-	const serves = () => {
-		const raft = world.leader()?.replica?.member?.raft;
-		return raft !== undefined && raft.commitIndex >= raft.termStartIndex;
-	};
-	assert.ok(world.runUntil(serves, 20_000));
-	const leader = world.leader()!;
-	const away = world.nodes.find((node) => node !== leader)!;
+	const world = booted(new World({ ...OPTIONS, seed: 3, nodes: 3, flashBytes: SIZE }));
+	const leader = serving(world);
+	const away = followerOf(world);
 	const session = registerSession(world, leader);
 	put(world, leader, session, 1, "colour", "blue");
 	world.crash(away);
@@ -87,11 +77,7 @@ function survivorOn(flash: MemoryFlash): Survivor {
 }
 
 function valueIn({ store }: Survivor, key: string): string | undefined {
-	const bytes = new TextEncoder().encode(key);
-	if (!store.view.get(bytes, 0, bytes.length, 0)) return undefined;
-	return new TextDecoder().decode(
-		store.keys.bytes.slice(store.view.found.valueOffset, store.view.found.valueOffset + store.view.found.valueLength),
-	);
+	return new Machine(PROFILE_M, store).get(key);
 }
 
 describe("recovery by force: a new cluster from one member's flash", () => {

@@ -11,8 +11,7 @@ import { put } from "../../../sim/rights/verbs.ts";
 import { clientAddress } from "../../../sim/world/client-end.ts";
 import { type SimulatedNode, World } from "../../../sim/world/world.ts";
 import { cases } from "../../cases.ts";
-import { leaderOf, OPTIONS, started } from "./asked-world.ts";
-import { memberOf } from "./compared.ts";
+import { leaderOf, memberOf, OPTIONS, started } from "./asked-world.ts";
 
 function worldAt(level: number): World {
 	return started(new World({ ...OPTIONS, nodes: 3, limits: PROFILE_S, level }));

@@ -1,6 +1,6 @@
 /** Entries that rot on the flash of whole replicas: repaired from any member, with or without a leader. */
 import assert from "node:assert/strict";
-import { Command, REGISTER } from "../../../core/command.ts";
+import { REGISTER } from "../../../core/command.ts";
 import { Configuration } from "../../../core/configuration.ts";
 import { ENTRY_HEADER_BYTES } from "../../../core/entry.ts";
 import { RECORD_HEADER_BYTES } from "../../../core/journal/medium/layout.ts";
@@ -13,8 +13,9 @@ import { readSurvivor } from "../../../core/replica/recover.ts";
 import { STATUS_FAULTY_INDEX } from "../../../core/wire/status.ts";
 import { recordsOf } from "../../../sim/faults/rot-strikes.ts";
 import type { SimulatedNode } from "../../../sim/world/world.ts";
-import { cut, followerOf, leaderOf, statusOf } from "./asked-world.ts";
-import { Compared, hashOf, memberOf } from "./compared.ts";
+import { encode } from "../store/machine.ts";
+import { cut, followerOf, leaderOf, memberOf, statusOf, takeSnapshot } from "./asked-world.ts";
+import { Compared, hashOf } from "./compared.ts";
 
 /** Lets the entry at `index` rot on a running node: its bytes, its header or its trailer. */
 function rot(node: SimulatedNode, index: number, what: "entries" | "header" | "trailer" = "entries"): void {
@@ -116,14 +117,10 @@ describe("rotten entries", () => {
 		const node = followerOf(world);
 		const others = world.nodes.filter((each) => each !== node);
 		const rotten = memberOf(node).raft.log.lastIndex;
-		for (const count of [1, 2]) {
+		for (let round = 0; round < 2; round++) {
 			for (let i = 0; i < 10; i++) world.put("long", "x".repeat(400));
 			world.run(world.nowMs + 500);
-			for (const other of others) {
-				memberOf(other).snapshots.take();
-				world.wake(other, 0);
-				assert.ok(world.runUntil(() => memberOf(other).snapshots.taken === count, world.nowMs + 1000));
-			}
+			for (const other of others) takeSnapshot(world, other);
 		}
 		rot(node, rotten);
 		restart(world, [node]);
@@ -141,12 +138,10 @@ describe("rotten entries", () => {
 		const [other] = world.nodes.filter((each) => each !== node && each !== leader);
 		const rotten = memberOf(node).raft.log.lastIndex;
 		// A second snapshot frees the entries that the first one covers.
-		for (const count of [1, 2]) {
+		for (let round = 0; round < 2; round++) {
 			for (let i = 0; i < 10; i++) world.put("long", "x".repeat(400));
 			world.run(world.nowMs + 500);
-			memberOf(other).snapshots.take();
-			world.wake(other, 0);
-			assert.ok(world.runUntil(() => memberOf(other).snapshots.taken === count, world.nowMs + 1000));
+			takeSnapshot(world, other);
 		}
 		assert.ok(memberOf(other).journal.firstIndex > rotten);
 		world.crash(other);
@@ -171,10 +166,8 @@ describe("rotten entries", () => {
 		const index = memberOf(old).raft.log.lastIndex + 1;
 		// The leader is alone, and has an entry that is never committed.
 		cut(world, old, true);
-		const command = new Command();
-		command.operation = REGISTER;
-		const bytes = new Uint8Array(64);
-		assert.ok(old.replica!.propose(bytes, 0, command.write(bytes, 0, 64, bytes, bytes)) > 0);
+		const command = encode({ operation: REGISTER });
+		assert.ok(old.replica!.propose(command, 0, command.length) > 0);
 		world.wake(old, 0);
 		assert.ok(world.runUntil(() => world.leader() !== old && world.leader() !== undefined, world.nowMs + 20_000));
 		world.crash(old);

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { Client } from "../../../core/client/client.ts";
-import { Command, PUT, REGISTER } from "../../../core/command.ts";
+import { PUT, REGISTER } from "../../../core/command.ts";
 import { UNFORMATTED } from "../../../core/journal/status.ts";
 import { PROFILE_M } from "../../../core/limits.ts";
 import { BUSY, DONE, LOG_FULL, UNFORMATTED as NOT_FORMATTED, OUTCOME_UNKNOWN } from "../../../core/reasons.ts";
@@ -12,6 +12,7 @@ import { CALM } from "../../../sim/options/links.ts";
 import { Random } from "../../../sim/random.ts";
 import { SimulatedNetwork } from "../../../sim/world/network.ts";
 import { BASE_ADDRESS, PORT, type SimulatedNode, World } from "../../../sim/world/world.ts";
+import { encode } from "../store/machine.ts";
 
 function cluster(nodes: number, limits = PROFILE_M): World {
 	const world = new World({ seed: 1, nodes, limits, flashBytes: 512 * 1024, network: CALM });
@@ -30,8 +31,6 @@ class Caller {
 	readonly answers: number[] = [];
 	readonly world: World;
 	readonly replica: Replica;
-	private readonly command = new Command();
-	private readonly bytes = new Uint8Array(1024);
 	private sequence = 0;
 	private session = 0;
 
@@ -39,30 +38,19 @@ class Caller {
 		this.world = world;
 		this.replica = replicaOf(world.leader());
 		this.replica.application = { answered: (_call, reason) => this.answers.push(reason) };
-		this.command.operation = REGISTER;
-		this.command.nonceHigh = 1;
-		this.command.nonceLow = 2;
-		assert.ok(this.propose(new Uint8Array(0), new Uint8Array(0)) >= 0);
+		assert.ok(this.propose(encode({ operation: REGISTER, nonceHigh: 1, nonceLow: 2 })) >= 0);
 		world.run(world.nowMs + 500);
 		this.session = this.replica.member?.store.sessions.table[0].id ?? 0;
 		assert.deepEqual(this.answers, [DONE]);
 	}
 
-	private propose(key: Uint8Array, value: Uint8Array): number {
-		const length = this.command.write(this.bytes, 0, this.bytes.length, key, value);
-		return this.replica.propose(this.bytes, 0, length);
+	private propose(command: Uint8Array): number {
+		return this.replica.propose(command, 0, command.length);
 	}
 
 	/** @returns the result of `propose`: a call, or the negated reason */
 	write(operation: number, key: string, value = new Uint8Array(0)): number {
-		const bytes = new TextEncoder().encode(key);
-		const { command } = this;
-		command.operation = operation;
-		command.session = this.session;
-		command.sequence = ++this.sequence;
-		command.keyLength = bytes.length;
-		command.valueLength = value.length;
-		const call = this.propose(bytes, value);
+		const call = this.propose(encode({ operation, session: this.session, sequence: ++this.sequence }, key, value));
 		if (call < 0) this.sequence--;
 		return call;
 	}

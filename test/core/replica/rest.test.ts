@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { readIntegers } from "../../../core/bytes.ts";
 import { LINEARIZABLE, LOCAL, peers } from "../../../core/client/node-calls.ts";
-import { type Configuration, ROLE_VOTER } from "../../../core/configuration.ts";
+import { ROLE_VOTER } from "../../../core/configuration.ts";
 import { REPLICATE } from "../../../core/raft/data/progress.ts";
 import { DONE } from "../../../core/reasons.ts";
 import {
@@ -21,17 +21,9 @@ import { type SimulatedNode, World } from "../../../sim/world/world.ts";
 import { SimulatedClient } from "../client/simulated-client.ts";
 import { ask, askNode, followerOf, get, leaderOf, OPTIONS, started, statusOf } from "./asked-world.ts";
 
-class RestingWorld extends World {
-	override configuration(): Configuration {
-		const configuration = super.configuration();
-		configuration.quietAfterMs = 1000;
-		return configuration;
-	}
-}
-
 describe("quiescent whole replicas", () => {
 	it("send nothing, report that they are quiescent, and wake when a client asks one of them", () => {
-		const w = started(new RestingWorld({ ...OPTIONS, nodes: 5 }));
+		const w = started(new World({ ...OPTIONS, nodes: 5, quietAfterMs: 1000 }));
 		const client = new SimulatedClient(w, 1, 1);
 		const isAtRest = (): boolean => w.nodes.every((node) => node.replica?.member?.raft.isQuiesced === true);
 		for (const node of w.nodes) {

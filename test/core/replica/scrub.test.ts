@@ -5,8 +5,8 @@ import { RECORD_HEADER_BYTES, SNAPSHOT_HEADER_BYTES } from "../../../core/journa
 import { SNAPSHOT_NEEDED } from "../../../core/journal/scrubber.ts";
 import { type FlashRecord, recordsOf } from "../../../sim/faults/rot-strikes.ts";
 import type { SimulatedNode } from "../../../sim/world/world.ts";
-import { followerOf } from "./asked-world.ts";
-import { Compared, hashOf, memberOf } from "./compared.ts";
+import { followerOf, memberOf, takeSnapshot } from "./asked-world.ts";
+import { Compared, hashOf } from "./compared.ts";
 
 /** Long enough for a node to read all of its flash, which is 512 KB here. */
 const PASS_MS = 20 * 60_000;
@@ -19,14 +19,6 @@ function recordOf(node: SimulatedNode, index: number): FlashRecord {
 	return record;
 }
 
-function takeSnapshot(world: Compared, node: SimulatedNode): void {
-	const { snapshots } = memberOf(node);
-	const { taken } = snapshots;
-	snapshots.take();
-	world.wake(node, 0);
-	assert.ok(world.runUntil(() => snapshots.taken > taken, world.nowMs + 5000));
-}
-
 /** A node with two snapshots, and entries after each. */
 function withSnapshots(): { world: Compared; node: SimulatedNode } {
 	const world = new Compared(3);
@@ -34,7 +26,7 @@ function withSnapshots(): { world: Compared; node: SimulatedNode } {
 	for (let round = 0; round < 2; round++) {
 		for (let key = 0; key < 10; key++) world.put(`key ${key}`, `round ${round} ${"x".repeat(300)}`);
 		world.run(world.nowMs + 500);
-		takeSnapshot(world, node);
+		takeSnapshot(world, node, 5000);
 	}
 	for (let key = 0; key < 10; key++) world.put(`key ${key}`, "last");
 	world.run(world.nowMs + 500);
@@ -91,7 +83,7 @@ describe("an idle node", () => {
 		world.crash(node);
 		for (let round = 0; round < 2; round++) {
 			for (let put = 0; put < 200; put++) world.put("key 0", "x".repeat(300));
-			takeSnapshot(world, leader);
+			takeSnapshot(world, leader, 5000);
 		}
 		const { journal, raft } = memberOf(leader);
 		const { passes } = journal.scrubber;

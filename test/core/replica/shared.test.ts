@@ -11,17 +11,15 @@ import { LEADER } from "../../../core/raft/data/role.ts";
 import { OTHER_LIMITS, OTHER_MEMBERS } from "../../../core/reasons.ts";
 import { formatNode, joiningConfiguration } from "../../../core/replica/format.ts";
 import { Replica } from "../../../core/replica/replica.ts";
-import { PeerRow } from "../../../core/replica/status/peer-row.ts";
 import { Codec } from "../../../core/wire/codec.ts";
 import { DROP_KIND } from "../../../core/wire/drops.ts";
 import { Frame, HELLO_FLAG } from "../../../core/wire/frame.ts";
-import { PEER_DIFFERENCE, PEER_ID, STATUS_REFUSAL } from "../../../core/wire/status.ts";
-import { CALM } from "../../../sim/options/links.ts";
+import { PEER_DIFFERENCE, STATUS_REFUSAL } from "../../../core/wire/status.ts";
 import { BASE_ADDRESS, CLUSTER_HIGH, CLUSTER_LOW, PORT, type SimulatedNode, World } from "../../../sim/world/world.ts";
 import { statusOn } from "../journal/ready.ts";
+import { OPTIONS, rowOf, statusOf } from "./asked-world.ts";
 
 const OTHER: Limits = { ...PROFILE_M, keys: 128 };
-const OPTIONS = { seed: 1, limits: PROFILE_M, flashBytes: 512 * 1024, network: CALM };
 
 function identityOf(node: SimulatedNode) {
 	return { clusterHigh: CLUSTER_HIGH, clusterLow: CLUSTER_LOW, id: node.id, incarnation: 1 };
@@ -40,21 +38,9 @@ function only(world: World, ids: readonly number[]): Configuration {
 	return configuration;
 }
 
-function refusalOf(node: SimulatedNode): number {
-	assert.ok(node.replica);
-	node.replica.status.fill();
-	return node.replica.status.fields[STATUS_REFUSAL];
-}
-
+const refusalOf = (node: SimulatedNode) => statusOf(node)[STATUS_REFUSAL];
 /** What a node believes a member to differ in. */
-function differenceOf(node: SimulatedNode, id: number): number {
-	const row = new PeerRow();
-	const raft = node.replica?.member?.raft;
-	assert.ok(raft);
-	for (let slot = 0; slot < raft.configuration.count; slot++)
-		if (row.fill(raft, slot) && row.fields[PEER_ID] === id) return row.fields[PEER_DIFFERENCE];
-	return 0;
-}
+const differenceOf = (node: SimulatedNode, id: number) => rowOf(node, id)[PEER_DIFFERENCE];
 
 function roleOf(node: SimulatedNode): number | undefined {
 	return node.replica?.member?.raft.role;

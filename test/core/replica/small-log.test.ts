@@ -7,6 +7,7 @@ import { DONE } from "../../../core/reasons.ts";
 import { CALM } from "../../../sim/options/links.ts";
 import { World } from "../../../sim/world/world.ts";
 import { SimulatedClient } from "../client/simulated-client.ts";
+import { ask } from "./asked-world.ts";
 
 /** So small that a log refuses proposals long before a third of its sectors is used. */
 const SECTOR_BYTES = 1024;
@@ -31,9 +32,7 @@ describe("the smallest log on flash", () => {
 		const made = world(LOG_SECTORS);
 		const client = new SimulatedClient(made, 1, 1);
 		for (let i = 0; i < 200; i++) {
-			let reason = -1;
-			assert.ok(client.put(`key${i % 20}`, "x".repeat(200), (answer) => (reason = answer.reason)));
-			made.runUntil(() => reason !== -1, made.nowMs + 20_000);
+			const { reason } = ask(made, (answered) => client.put(`key${i % 20}`, "x".repeat(200), answered));
 			assert.equal(reason, DONE, `write ${i}`);
 		}
 		assert.ok((made.nodes[0].replica?.member?.snapshots.taken ?? 0) > 2);

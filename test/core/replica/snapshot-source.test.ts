@@ -12,8 +12,8 @@ import {
 } from "../../../core/raft/data/messages.ts";
 import { BODY_OFFSET } from "../../../core/wire/frame.ts";
 import type { SimulatedNode } from "../../../sim/world/world.ts";
-import { followerOf, leaderOf } from "./asked-world.ts";
-import { Compared, hashOf, memberOf } from "./compared.ts";
+import { followerOf, leaderOf, memberOf, takeSnapshot } from "./asked-world.ts";
+import { Compared, hashOf } from "./compared.ts";
 
 /** Three members. The leader and one follower have the same snapshot, of some 15 chunks, and the other one is behind it. */
 class Behind extends Compared {
@@ -31,12 +31,7 @@ class Behind extends Compared {
 		this.crash(this.node);
 		for (let key = 0; key < 30; key++) this.put(`key ${key}`, "x".repeat(500));
 		this.run(this.nowMs + 1000);
-		for (const node of [this.leading, this.helper]) {
-			const { snapshots } = memberOf(node);
-			snapshots.take();
-			this.wake(node, 0);
-			assert.ok(this.runUntil(() => snapshots.taken > 0, this.nowMs + 5000));
-		}
+		for (const node of [this.leading, this.helper]) takeSnapshot(this, node, 5000);
 		const { raft } = memberOf(this.leading);
 		raft.compacted(raft.snapshot.index);
 		assert.ok(this.watcher);

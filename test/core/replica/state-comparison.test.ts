@@ -7,8 +7,8 @@ import { FOLLOWER, LEADER } from "../../../core/raft/data/role.ts";
 import { STATE_DIFFERS } from "../../../core/reasons.ts";
 import { STATUS_REFUSAL } from "../../../core/wire/status.ts";
 import { writeInPieces } from "../../../sim/world/pieces.ts";
-import { askNode, cut, followerOf, get, leaderOf, OPTIONS, statusOf } from "./asked-world.ts";
-import { Compared, hashOf, memberOf, PERIOD_MS, spoil } from "./compared.ts";
+import { askNode, cut, followerOf, get, leaderOf, memberOf, OPTIONS, statusOf, takeSnapshot } from "./asked-world.ts";
+import { Compared, hashOf, PERIOD_MS, spoil } from "./compared.ts";
 
 const CHOICES = { follower: followerOf, leader: leaderOf };
 
@@ -79,10 +79,7 @@ describe("states of members", () => {
 		const world = new Compared(3);
 		const node = followerOf(world);
 		const right = hashOf(node);
-		const { snapshots } = memberOf(node);
-		snapshots.take();
-		world.wake(node, 0);
-		assert.ok(world.runUntil(() => snapshots.taken > 0, world.nowMs + 1000));
+		takeSnapshot(world, node);
 		spoil(world, node, false);
 		world.awaitState(node, right, 2 * PERIOD_MS);
 		assert.deepEqual(world.tellers(EVENT_REFUSAL), []);

@@ -1,7 +1,6 @@
 /** Watches at whole replicas: one request at a time, as a node sees them. test/core/client/watch.test.ts has the rest. */
 import assert from "node:assert/strict";
 import { COMPACT, DELETE_RANGE } from "../../../core/command.ts";
-import type { Configuration } from "../../../core/configuration.ts";
 import { BAD_REQUEST, COMPACTED, DONE, KEY_TOO_LARGE, NO_STATE, WATCH_LIMIT } from "../../../core/reasons.ts";
 import { WITH_BEFORE, WITHOUT_DELETIONS, WITHOUT_PUTS, WITHOUT_VALUES } from "../../../core/watch-flags.ts";
 import { OPERATION_WATCH } from "../../../core/wire/client-messages.ts";
@@ -9,8 +8,8 @@ import { EventReader } from "../../../core/wire/events.ts";
 import { PAGE_END, PAGE_PAIR } from "../../../core/wire/page.ts";
 import { type SimulatedNode, World } from "../../../sim/world/world.ts";
 import { type SimulatedAnswer, SimulatedClient } from "../client/simulated-client.ts";
-import { bytesOf, encode } from "../store/machine.ts";
-import { ask, cut, followerOf, leaderOf, OPTIONS, started } from "./asked-world.ts";
+import { bytesOf } from "../store/machine.ts";
+import { ask, cut, followerOf, leaderOf, OPTIONS, propose, started } from "./asked-world.ts";
 
 const WAIT_MS = 1000;
 
@@ -66,14 +65,6 @@ function put(w: World, client: SimulatedClient, key: string, value: string): num
 	const answer = ask(w, (done) => client.put(key, value, done));
 	assert.equal(answer.reason, DONE);
 	return answer.revision;
-}
-
-/** Proposes a command of the client's session at the leader, and waits until all nodes have applied it. */
-function propose(w: World, client: SimulatedClient, fields: object, key = "", value = ""): void {
-	const { session } = client.client.attempts;
-	const payload = encode({ session: session.id, sequence: session.nextSequence(), ...fields }, key, value);
-	assert.ok((leaderOf(w).replica?.propose(payload, 0, payload.length) ?? -1) > 0);
-	w.run(w.nowMs + 500);
 }
 
 function countWaiting(node: SimulatedNode): number | undefined {
@@ -264,14 +255,7 @@ describe("a watch at a whole replica", () => {
 	});
 
 	it("keeps the cluster awake only while it waits at the leader", () => {
-		class RestingWorld extends World {
-			override configuration(): Configuration {
-				const configuration = super.configuration();
-				configuration.quietAfterMs = 1000;
-				return configuration;
-			}
-		}
-		const w = started(new RestingWorld({ ...OPTIONS, nodes: 3 }));
+		const w = started(new World({ ...OPTIONS, nodes: 3, quietAfterMs: 1000 }));
 		const client = new SimulatedClient(w, 1, 1);
 		const revision = put(w, client, "a", "1") + 1;
 		const isAtRest = () => w.nodes.every((node) => node.replica?.member?.raft.isQuiesced === true);

@@ -20,17 +20,11 @@ import { CLUSTER_HIGH, CLUSTER_LOW, PORT, type SimulatedNode, World } from "../.
 import { SimulatedClient } from "../client/simulated-client.ts";
 import { formatted, opened } from "../journal/model.ts";
 import { readyJournal, statusOn } from "../journal/ready.ts";
-import { ask, askNode, get, leaderOf, OPTIONS, started, statusOf } from "./asked-world.ts";
+import { ask, askNode, get, leaderOf, memberOf, OPTIONS, started, statusOf } from "./asked-world.ts";
 
 /** Limits under which a log of a few sectors is soon full. */
 const SMALL = { ...PROFILE_S, snapshotEvery: 100, members: 5 };
 const FLASH_BYTES = 112 * 1024;
-
-function memberOf(node: SimulatedNode) {
-	const member = node.replica?.member;
-	assert.ok(member);
-	return member;
-}
 
 /** The whole content of a node's flash. */
 function imageOf({ flash }: SimulatedNode): Buffer {

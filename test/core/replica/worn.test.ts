@@ -6,8 +6,7 @@ import { DONE, FLASH_WORN } from "../../../core/reasons.ts";
 import { STATUS_FLASH_DAYS, WORN_OUT } from "../../../core/wire/status.ts";
 import { type SimulatedNode, World } from "../../../sim/world/world.ts";
 import { SimulatedClient } from "../client/simulated-client.ts";
-import { ask, askNode, followerOf, key, leaderOf, OPTIONS, started, statusOf } from "./asked-world.ts";
-import { memberOf } from "./compared.ts";
+import { ask, askNode, followerOf, key, leaderOf, memberOf, OPTIONS, started, statusOf } from "./asked-world.ts";
 
 /** Writes until the leader has met a worn sector, and has had time to act. */
 function wornOut(nodes: number): { world: World; client: SimulatedClient; worn: SimulatedNode } {

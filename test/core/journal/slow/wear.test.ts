@@ -4,8 +4,8 @@ import { ERASES_MAX, eraseCycles, flashDays } from "../../../../core/journal/wea
 import { PROFILE_M } from "../../../../core/limits.ts";
 import { STATUS_FLASH_DAYS } from "../../../../core/wire/status.ts";
 import { countYears, WEAR_LOADS, WearingNode } from "../../../../sim/bench/wear.ts";
-import { followerOf, statusOf } from "../../replica/asked-world.ts";
-import { Compared, memberOf } from "../../replica/compared.ts";
+import { followerOf, memberOf, statusOf } from "../../replica/asked-world.ts";
+import { Compared } from "../../replica/compared.ts";
 
 const HOUR_MS = 3_600_000;
 

@@ -6,7 +6,6 @@ import { type Limits, PROFILE_S } from "../../../../core/limits.ts";
 import { SNAPSHOTS } from "../../../../core/lsm/runs.ts";
 import { treeSectorsMin } from "../../../../core/lsm/tree.ts";
 import { TreeStorage } from "../../../../core/replica/lsm/storage.ts";
-import type { Member } from "../../../../core/replica/member.ts";
 import { capacityBytes } from "../../../../core/store/capacity.ts";
 import { treeEngineOf } from "../../../../core/store/lsm/engine.ts";
 import { cutsErase, TORN_FAULTS } from "../../../../sim/flash/simulated-flash.ts";
@@ -14,6 +13,7 @@ import { CALM } from "../../../../sim/options/links.ts";
 import { Random } from "../../../../sim/random.ts";
 import { PORT, type SimulatedNode, World } from "../../../../sim/world/world.ts";
 import { Machine } from "../../store/machine.ts";
+import { leaderOf, memberOf } from "../asked-world.ts";
 
 const SECTOR_BYTES = 1024;
 const KEYS = 600;
@@ -29,12 +29,6 @@ const LIMITS: Limits = Object.freeze({
 /** Two records fill a table badly, as the tree's size assumes. So room is often short. */
 const BULKY: Limits = Object.freeze({ ...LIMITS, keys: 120, valueBytes: 310, liveBytes: 42_000 });
 const PATIENCE_MS = 120_000;
-
-function memberOf(node: SimulatedNode | undefined): Member {
-	const member = node?.replica?.member;
-	assert.ok(member);
-	return member;
-}
 
 function treeOf(node: SimulatedNode) {
 	return treeEngineOf(memberOf(node).machine)?.tree ?? assert.fail("the node has no tree");
@@ -68,7 +62,7 @@ class Cluster {
 		for (const node of this.world.nodes) this.world.boot(node);
 		this.command.operation = REGISTER;
 		assert.ok(this.propose("", ""));
-		this.command.session = memberOf(this.world.leader()).store.sessions.table[0].id;
+		this.command.session = memberOf(leaderOf(this.world)).store.sessions.table[0].id;
 	}
 
 	until(condition: () => boolean, what: string): void {
@@ -116,7 +110,7 @@ class Cluster {
 			assert.ok(this.propose(key, key));
 		};
 		run(GRANT, 0xffff);
-		const id = memberOf(this.world.leader()).store.leases.ids[1];
+		const id = memberOf(leaderOf(this.world)).store.leases.ids[1];
 		for (let digit = 1; digit <= 9; digit++) run(PUT_LEASED, id, `key ${digit}5 leased`);
 		return () => run(REVOKE, id);
 	}
@@ -143,7 +137,7 @@ class Cluster {
 	fallBehind(node: SimulatedNode): void {
 		const { lastIndex } = memberOf(node).raft.log;
 		this.world.crash(node);
-		while (memberOf(this.world.leader()).raft.log.baseIndex <= lastIndex) this.writes(50);
+		while (memberOf(leaderOf(this.world)).raft.log.baseIndex <= lastIndex) this.writes(50);
 		this.world.boot(node);
 	}
 

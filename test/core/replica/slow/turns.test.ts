@@ -14,15 +14,10 @@ import { recordsOf } from "../../../../sim/faults/rot-strikes.ts";
 import { CALM } from "../../../../sim/options/links.ts";
 import { type SimulatedNode, World } from "../../../../sim/world/world.ts";
 import { SimulatedClient } from "../../client/simulated-client.ts";
-import { ask, askNode, followerOf, leaderOf, started, statusOf } from "../asked-world.ts";
+import { ask, askNode, followerOf, leaderOf, memberOf, started, statusOf } from "../asked-world.ts";
 
 const NO_END = Uint8Array.of(0);
 const text = (number: number) => Buffer.from(keyOf(number)).toString();
-
-function memberOf(node: SimulatedNode) {
-	assert.ok(node.replica?.member);
-	return node.replica.member;
-}
 
 /** Three nodes whose work takes time, with so many keys. */
 function filled(limits: Limits, keys: number, workPerTurn: number) {
