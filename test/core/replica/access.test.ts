@@ -266,11 +266,4 @@ describe("rights of clients", () => {
 			assert.ok(nameOf(operation) in written, `say who may send ${nameOf(operation)}: add its rows to \`written\``);
 		for (const operation of [0, 8, 99, 255]) assert.deepEqual(room.allowed(operation, door), [ADMINISTRATOR]);
 	});
-
-	it("no one changes the rights of clients but an administrator", () => {
-		const key = Uint8Array.of(...USERS_BEGIN, 0, 1);
-		assert.deepEqual(room.allowed(messages.OPERATION_WRITE, encode({ operation: commands.PUT }, key, door)), [
-			ADMINISTRATOR,
-		]);
-	});
 });

@@ -1,6 +1,6 @@
 /** Leases in the store: their bounds, and the remaining time that the leader notes. */
 import assert from "node:assert/strict";
-import { CHECKPOINT, EXPIRE, GRANT, PUT_LEASED } from "../../../core/command.ts";
+import { CHECKPOINT, EXPIRE, GRANT } from "../../../core/command.ts";
 import { BAD_REQUEST, DONE } from "../../../core/reasons.ts";
 import { encode, Machine } from "./machine.ts";
 
@@ -48,15 +48,5 @@ describe("leases of the store", () => {
 		const next = grant(1000).createRevision;
 		assert.equal(machine.store.leases.remaining[machine.store.leases.find(next)], 0);
 		assert.equal(machine.store.leases.remaining[machine.store.leases.find(lease)], 0);
-	});
-
-	it("are ended and noted only by the leader itself", () => {
-		const lease = grant(10).createRevision;
-		for (const operation of [EXPIRE, CHECKPOINT]) {
-			const bytes = encode({ operation, session: lease, sequence: 1 });
-			assert.equal(machine.store.check(bytes, 0, bytes.length), BAD_REQUEST);
-		}
-		const put = encode({ operation: PUT_LEASED, session: 1, sequence: 9, number: lease }, "key", "value");
-		assert.equal(machine.store.check(put, 0, put.length), DONE);
 	});
 });

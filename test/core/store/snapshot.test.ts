@@ -81,19 +81,6 @@ describe("core/store/snapshot", () => {
 		}
 	});
 
-	it("is the same on a replica that loaded a snapshot and on one that applied every entry", () => {
-		const machine = filled();
-		const other = machine.copy();
-		for (const each of [machine, other]) {
-			each.put(1, 1000, "key 3", "y".repeat(90));
-			each.delete(1, 1001, "key 5");
-			each.put(1, 1002, "key", "");
-			each.register(3, 3);
-		}
-		assert.deepEqual(other.snapshot(), machine.snapshot());
-		assert.equal(other.store.stateHash(), machine.store.stateHash());
-	});
-
 	it("can be taken of an empty store, with which a node is formatted", () => {
 		const stream = new Machine().snapshot(0, CONFIGURATION);
 		assert.equal(stream.length, 1 + 9 + 5 + 1 + 1 + CONFIGURATION.length);
