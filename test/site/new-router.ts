@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { DONE } from "../../core/reasons.ts";
 import type { Stage } from "../../host/testing/faults/stage.ts";
-import { areTogether, give, giveByCable, NEW, replaceRouter } from "../../scripts/verify/router/replacement.ts";
+import { areTogether, give, giveByCable, NEW, replaceRouter } from "../firmware/board/replacement.ts";
 import { Dice } from "./dice.ts";
 import type { Plan } from "./plan.ts";
 

@@ -6,7 +6,7 @@ import { parseKey } from "../../../firmware/board/key.ts";
 import { Settings } from "../../../firmware/board/settings.ts";
 import { sealOrder } from "../../../host/admin/wifi-orders.ts";
 import type { Board } from "../../../host/testing/board.ts";
-import { haveJoined, Site } from "../../../scripts/verify/router/outages.ts";
+import { haveJoined, Site } from "./outages.ts";
 import {
 	addRouter,
 	areTogether,
@@ -17,7 +17,7 @@ import {
 	prepared,
 	replaceRouter,
 	wrongPassword,
-} from "../../../scripts/verify/router/replacement.ts";
+} from "./replacement.ts";
 
 const THREE = { seed: 1, boards: 3 };
 const [OLD, ADDED] = [["test", ""], Object.values(NEW)];

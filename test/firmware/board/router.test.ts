@@ -3,9 +3,9 @@ import assert from "node:assert/strict";
 import { LEADER } from "../../../core/raft/data/role.ts";
 import type { Board } from "../../../host/testing/board.ts";
 import type { Boards } from "../../../host/testing/boards.ts";
-import { haveJoined, outage, powerCut, randomFault, Site } from "../../../scripts/verify/router/outages.ts";
 import { SIMULATED_BOARDS } from "../../../scripts/verify/source-hash.ts";
 import { cases, firstSeed } from "../../cases.ts";
+import { haveJoined, outage, powerCut, randomFault, Site } from "./outages.ts";
 
 const THREE = { seed: 1, boards: 3 };
 
@@ -53,7 +53,7 @@ describe("an outage of the router", () => {
 	});
 
 	it("never gives two pumps, also if only some boards have the spare path", async () => {
-		const first = firstSeed([...SIMULATED_BOARDS, "scripts/verify/router"]);
+		const first = firstSeed([...SIMULATED_BOARDS, "test/firmware/board"]);
 		for (let seed = first; seed < first + cases(10); seed++)
 			await assert.doesNotReject(randomFault({ seed, boards: 3 }), `seed ${seed}`);
 	});
