@@ -9,9 +9,7 @@ import { Counter } from "../../examples/counter.ts";
 import Cluster from "../../host/exports/application.ts";
 import * as recipes from "../../host/exports/application-recipes.ts";
 import * as client from "../../host/exports/client.ts";
-import { secretText } from "../../platform/node/files/secret-file.ts";
-import { BalsaMember } from "../../platform/node/member/member.ts";
-import { CLUSTER_ID, HostCluster } from "../host/cli/host-cluster.ts";
+import { CLUSTER_ID, HostCluster, SECRET } from "../host/cli/host-cluster.ts";
 import { withVariables } from "../host/connect/variables.ts";
 import { useQuickTime } from "../quick-time.ts";
 import { blocksOf, ROOT } from "./references.ts";
@@ -34,7 +32,7 @@ function localized(code: string, members: HostCluster): string {
 		.replace("8f0c9a3b5d17e642", CLUSTER_ID)
 		.replace("0x8f0c9a3b", `0x${CLUSTER_ID.slice(0, 8)}`)
 		.replace("0x5d17e642", `0x${CLUSTER_ID.slice(8)}`)
-		.replace('"cluster.key"', JSON.stringify(join(members.folder, "cluster.key")));
+		.replace('"cluster.key"', JSON.stringify(members.keyFile));
 	assert.doesNotMatch(local, /10\.0\./);
 	return local;
 }
@@ -59,11 +57,9 @@ function run(code: string, members: HostCluster, options: client.ConnectOptions 
 
 describe("the examples of connect", () => {
 	useQuickTime();
-	let members: HostCluster;
-	afterEach(() => members.stop());
 
 	it("run, in the pages and in the docstrings", async () => {
-		members = await HostCluster.start(1);
+		using members = await HostCluster.start(1);
 		const pages = ["client", "load-management", "recipes"].flatMap((name) => blocksOf(`docs/${name}.md`));
 		const docstrings = ["host/connect/connect.ts", "platform/node/client/remote-cluster.ts"].flatMap(examplesOf);
 		assert.equal(docstrings.length, 5);
@@ -75,26 +71,23 @@ describe("the examples of connect", () => {
 	});
 
 	it("run with a key file", async () => {
-		const secret = { id: 1, bytes: new Uint8Array(32).fill(0xa5) };
-		members = await HostCluster.start(1, 0, undefined, [secret]);
-		const keyFile = join(members.folder, "cluster.key");
-		writeFileSync(keyFile, secretText(secret));
+		using members = await HostCluster.start(1, 0, undefined, [SECRET]);
+		const { keyFile } = members;
 		await run(blocksOf("docs/client.md").find((code) => code.includes("keyFile")) ?? assert.fail(), members, {
 			keyFile,
 		});
 	});
 
 	it("run with a state machine of one's own", async () => {
-		members = await HostCluster.start(1);
+		using members = await HostCluster.start(1);
 		members.crash(1);
-		const peers = [{ id: 1, address: "127.0.0.1", port: members.port(1) }];
-		members.members.set(1, await BalsaMember.open({ id: 1, peers, data: members.folder, machine: new Counter() }));
+		await members.boot(1, new Counter());
 		const [code] = blocksOf("docs/state-machine.md");
 		assert.deepEqual(await run(`${code}console.log(total, low, high);`, members, { machine: true }), ["5 5 0"]);
 	});
 
 	it("run as a member, which stops its job at SIGTERM", async () => {
-		members = await HostCluster.start(1);
+		using members = await HostCluster.start(1);
 		members.crash(1);
 		const code = blocksOf("docs/client.md", /member: /)[0]
 			.replace('import Cluster from "balsa";', "")
@@ -113,7 +106,7 @@ describe("the examples of connect", () => {
 	});
 
 	it("let the process end after `close`, also with a watch and a job", async () => {
-		members = await HostCluster.start(1);
+		using members = await HostCluster.start(1);
 		const script = join(members.folder, "script.mjs");
 		const lasting = `cluster.watch("", () => {});
 			await new Promise((onStart) => cluster.lead("job", { seconds: 300, onStart, onStop() {} }));`;

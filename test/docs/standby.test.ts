@@ -1,20 +1,16 @@
 /** Runs what docs/application.md shows for boards that are alive, but cannot be trusted. */
 import assert from "node:assert/strict";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Board, Boards, type BoardsOptions } from "../../host/exports/testing.ts";
+import { suiteFolder } from "../folders.ts";
 import { blocksOf } from "./references.ts";
 
 const [FLOW, THERMAL, PUMP] = [1, 3, 4];
 
 describe("the guide", () => {
-	let folder: string;
+	const folder = suiteFolder();
 	let files = 0;
-	before(() => {
-		folder = mkdtempSync(join(tmpdir(), "balsa-standby-"));
-	});
-	after(() => rmSync(folder, { recursive: true }));
 
 	function start(code: string, options: Partial<BoardsOptions> = {}): Promise<Boards> {
 		const program = join(folder, `main-${++files}.mjs`);

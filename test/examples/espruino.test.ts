@@ -21,24 +21,19 @@ const LIMIT_MS = 30_000;
 
 for (const [engine, command] of Object.entries(ENGINES))
 	describe(`the client for Espruino, on ${engine}`, () => {
-		let cluster: HostCluster;
+		const cluster = HostCluster.ofSuite(3);
 		let client: BalsaClient;
 		let child: ChildProcess | undefined;
 		let code = "";
 		let output = "";
 		before(async () => {
 			code = await espruinoModule();
-			cluster = await HostCluster.start(3);
 			mkdirSync(join(cluster.folder, "node_modules"));
 			writeFileSync(join(cluster.folder, "node_modules/balsa.js"), code);
 			await cluster.settle();
 			client = await cluster.client();
 		});
 		afterEach(() => void child?.kill("SIGKILL"));
-		after(() => {
-			client.destroy();
-			cluster.stop();
-		});
 
 		function start(program: string): void {
 			const members = cluster.ports.map((port, at) => ({ id: at + 1, address: "127.0.0.1", port }));

@@ -1,9 +1,8 @@
 /** Compiles a test program in C for this machine, with warnings as errors and with sanitizers. */
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ROOT } from "../../host/paths.ts";
+import { suiteFolder } from "../folders.ts";
 
 const FLAGS = ["-std=gnu11", "-O1", "-g", "-Wall", "-Wextra", "-Werror", "-fno-sanitize-recover=all"];
 
@@ -16,14 +15,12 @@ export function cProgram(
 	inputs: readonly string[],
 	sanitizers = "address,undefined",
 ): (lines: readonly string[]) => string[] {
-	let folder = "";
+	const folder = suiteFolder();
 	before(() => {
-		folder = mkdtempSync(join(tmpdir(), "balsa-c-"));
 		execFileSync("gcc", [...FLAGS, `-fsanitize=${sanitizers}`, ...inputs, "-o", join(folder, "program")], {
 			cwd: ROOT,
 		});
 	});
-	after(() => rmSync(folder, { recursive: true, force: true }));
 	return (lines) => {
 		const options = { encoding: "utf8", input: `${lines.join("\n")}\n`, maxBuffer: 1 << 24, timeout: 120_000 } as const;
 		return execFileSync(join(folder, "program"), options).trim().split("\n");

@@ -1,9 +1,8 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { SparedFlash } from "../../core/journal/medium/spared-flash.ts";
 import { NodeFlash, PARTITION_BYTES } from "../../platform/node/drivers/flash.ts";
 import { SimulatedFlash } from "../../sim/flash/simulated-flash.ts";
+import { temporaryFolder } from "../folders.ts";
 import { FLASH_CASES } from "./flash-cases.ts";
 
 const SECTOR_BYTES = 4096;
@@ -19,14 +18,13 @@ describe("Flash", () => {
 		});
 
 		it(`in a file ${name}`, () => {
-			const folder = mkdtempSync(join(tmpdir(), "balsa-flash-"));
-			NodeFlash.create(join(folder, "flash"));
-			const flash = new NodeFlash(join(folder, "flash"));
+			using folder = temporaryFolder();
+			NodeFlash.create(join(folder.path, "flash"));
+			const flash = new NodeFlash(join(folder.path, "flash"));
 			try {
 				run(flash);
 			} finally {
 				flash.close();
-				rmSync(folder, { recursive: true });
 			}
 		});
 	}

@@ -27,27 +27,19 @@ const WRITERS = 4;
 
 describe("balsa backup and restore", () => {
 	useQuickTime();
-	let cluster: HostCluster;
+	const cluster = HostCluster.ofSuite(3);
 	let path: string;
-	before(async () => {
-		cluster = await HostCluster.start(3);
+	before(() => {
 		path = join(cluster.folder, "cluster.balsa");
 	});
-	after(() => cluster.stop());
-
-	async function done(of: HostCluster, ...words: string[]): Promise<string> {
-		const { code, error, out } = await of.balsa(...words);
-		assert.equal(code, 0, error);
-		return out;
-	}
 
 	it("saves keys, values that are no text, and leases with their keys", async () => {
-		await done(cluster, "put", "colour", "blue");
-		await done(cluster, "put", "colour", "green");
-		await done(cluster, "put", "--hex", "00ff", "8081");
-		const { lease } = JSON.parse(await done(cluster, "lease", "grant", "600", "--json"));
-		await done(cluster, "put", "lamp", "on", "--lease", `${lease}`);
-		assert.equal(await done(cluster, "backup", path), `${path}: revision 4, 3 keys, 1 lease\n`);
+		await cluster.done("put", "colour", "blue");
+		await cluster.done("put", "colour", "green");
+		await cluster.done("put", "--hex", "00ff", "8081");
+		const { lease } = JSON.parse(await cluster.done("lease", "grant", "600", "--json"));
+		await cluster.done("put", "lamp", "on", "--lease", `${lease}`);
+		assert.equal(await cluster.done("backup", path), `${path}: revision 4, 3 keys, 1 lease\n`);
 		const { out } = await runCommand(["backup", "verify", path]);
 		assert.match(out, new RegExp(`: whole; cluster ${CLUSTER_ID} at \\d{4}-.*, revision 4, 3 keys, 1 lease\n$`));
 	});
@@ -59,7 +51,7 @@ describe("balsa backup and restore", () => {
 		symlinkSync("cluster.balsa", link);
 		writeFileSync(path, "");
 		chmodSync(path, 0o640);
-		await done(cluster, "backup", link);
+		await cluster.done("backup", link);
 		assert.deepEqual([lstatSync(link).isSymbolicLink(), statSync(path).mode & 0o777], [true, 0o640]);
 		assert.equal(readBackup(readFileSync(path), path).revision, 4);
 	});
@@ -80,7 +72,7 @@ describe("balsa backup and restore", () => {
 		const earlier = [lost, reborn, own.subarray(0, 300), own.subarray(20), own];
 		for (const bytes of earlier) {
 			writeFileSync(nightly, bytes);
-			await done(cluster, "backup", nightly);
+			await cluster.done("backup", nightly);
 			assert.equal(readBackup(readFileSync(nightly), nightly).cluster, CLUSTER_ID);
 		}
 		const kept = ["nightly.00000000000000aa", `nightly.${CLUSTER_ID}`, "nightly.unreadable", "nightly.unreadable-2"];
@@ -97,39 +89,31 @@ describe("balsa backup and restore", () => {
 	});
 
 	it("writes only the backup to the standard output, and reads it from the standard input", async () => {
-		const input = await done(cluster, "backup", "-");
+		const input = await cluster.done("backup", "-");
 		const words = [join(ROOT, "host/cli/balsa.mjs"), "backup", "verify", "-"];
 		assert.match(execFileSync(process.execPath, words, { input, encoding: "utf8" }), /^-: whole; .* 3 keys, 1 lease/);
 	});
 
 	for (const size of [3, 7])
 		it(`restores them into ${size} members, under a new id and with higher revisions`, async () => {
-			const restored = await HostCluster.restore(path, size);
-			try {
-				assert.equal(await done(restored, "range", "--json"), await done(cluster, "range", "--json"));
-				const { revision } = JSON.parse(await done(restored, "put", "colour", "red", "--json"));
-				assert.ok(revision > 4 + RECOVERY_STEP);
-				const [lease] = (await done(restored, "lease", "list", "--json")).trim().split("\n");
-				assert.match(lease, /600/);
-				// A client that watched the old cluster is told that it has missed something.
-				const old = await restored.balsa("watch", "colour", "--rev", "5");
-				assert.match(old.error, /COMPACTED/);
-				assert.equal((await restored.balsa("member", "list")).out.match(/voter/g)?.length, size);
-			} finally {
-				restored.stop();
-			}
+			using restored = await HostCluster.restore(path, size);
+			assert.equal(await restored.done("range", "--json"), await cluster.done("range", "--json"));
+			const { revision } = JSON.parse(await restored.done("put", "colour", "red", "--json"));
+			assert.ok(revision > 4 + RECOVERY_STEP);
+			const [lease] = (await restored.done("lease", "list", "--json")).trim().split("\n");
+			assert.match(lease, /600/);
+			// A client that watched the old cluster is told that it has missed something.
+			const old = await restored.balsa("watch", "colour", "--rev", "5");
+			assert.match(old.error, /COMPACTED/);
+			assert.equal((await restored.balsa("member", "list")).out.match(/voter/g)?.length, size);
 		});
 
 	it("restores them into a cluster with a key, which then answers only with it", async () => {
 		const secret = join(cluster.folder, "cluster.key");
 		writeFileSync(secret, "5a".repeat(32), { mode: 0o600 });
-		const restored = await HostCluster.restore(path, 1, "--secret-file", secret);
-		try {
-			assert.equal((await restored.balsa("get", "colour", "--timeout", "500")).code, 1);
-			assert.equal(await done(restored, "get", "colour", "--secret-file", secret), "green\n");
-		} finally {
-			restored.stop();
-		}
+		using restored = await HostCluster.restore(path, 1, "--secret-file", secret);
+		assert.equal((await restored.balsa("get", "colour", "--timeout", "500")).code, 1);
+		assert.equal(await restored.done("get", "colour", "--secret-file", secret), "green\n");
 	});
 
 	it("refuses a file that is cut or damaged at any byte, and names the place", () => {
@@ -157,12 +141,10 @@ describe("balsa backup and restore", () => {
 
 	it("does not restore into a profile that is too small, nor over an existing node", async () => {
 		const big = join(cluster.folder, "big.balsa");
-		const many = await HostCluster.restore(path, 1, "--profile", "L");
+		using many = await HostCluster.restore(path, 1, "--profile", "L");
 		const client = await many.client();
 		for (let key = 0; key < 300; key++) assert.equal((await client.put(`key${key}`, "")).reason, DONE);
-		client.destroy();
-		await done(many, "backup", big);
-		many.stop();
+		await many.done("backup", big);
 		const restore = ["restore", "--peers", "9=127.0.0.1:7000", "--data", cluster.folder];
 		assert.equal(readBackup(readFileSync(big), big).profile, "L");
 		assert.match((await runCommand([...restore, big, "--profile", "M"])).error, /NO_SPACE: .*--profile L/);
@@ -187,7 +169,7 @@ describe("balsa backup and restore", () => {
 			}
 		});
 		for (let time = 0; time < 3 || writes < 100; time++) {
-			await done(cluster, "backup", path);
+			await cluster.done("backup", path);
 			const { pairs } = readBackup(readFileSync(path), path);
 			const textOf = (key: string) => pairs.find((pair) => Buffer.from(pair.key).toString() === key)?.value.toString();
 			for (let writer = 0; writer < WRITERS; writer++) {
@@ -197,7 +179,6 @@ describe("balsa backup and restore", () => {
 		}
 		isOver = true;
 		await Promise.all(writers);
-		for (const client of clients) client.destroy();
 	});
 
 	/** Runs a backup whose connection breaks after two pages. @returns what it leaves */
@@ -233,7 +214,6 @@ describe("balsa backup and restore", () => {
 			assert.equal(error.includes("continuing from revision"), length >= ends[0], error);
 			await expectCurrent(client);
 		}
-		client.destroy();
 	});
 
 	it("reads no key twice when it continues, and begins again if the history no longer reaches back", async () => {
@@ -247,13 +227,12 @@ describe("balsa backup and restore", () => {
 		await Progress.inFile(`${path}.partial`, CLUSTER_ID, (progress) => takeBackup(client, progress, 10_000));
 		assert.ok(starts.length > 0 && starts.every((key) => key > "key"), starts.join());
 		await client.delete("a00");
-		await done(cluster, "compact", `${(await client.put("a0", "later")).revision}`);
+		await cluster.done("compact", `${(await client.put("a0", "later")).revision}`);
 		writeFileSync(`${path}.partial`, left);
 		assert.match((await cluster.balsa("backup", path)).error, /^[^\n]*\.partial: beginning again: [^\n]*\n$/);
 		await expectCurrent(client);
 		writeFileSync(`${path}.partial`, left);
 		assert.equal(await Progress.inFile(`${path}.partial`, "another", async ({ revision }) => revision), undefined);
-		client.destroy();
 	});
 
 	it("leaves the old file when no member answers", async () => {

@@ -11,16 +11,14 @@ const commandIn = (text: string) => /The update is not complete: run `balsa (.*?
 
 describe("a cluster below the base level, with a dead member", () => {
 	useQuickTime();
-	let cluster: HostCluster;
+	const cluster = HostCluster.ofSuite(3, 0, undefined, [], 3);
 	const status = async () => (await cluster.balsa("status", "--timeout", "2000")).out;
 	const level = async () => JSON.parse((await cluster.balsa("member", "list", "--json")).out).level;
 
 	before(async () => {
-		cluster = await HostCluster.start(3, 0, undefined, [], 3);
 		cluster.crash(3);
 		assert.equal((await cluster.balsa("put", "colour", "green")).error, "");
 	});
-	after(() => cluster.stop());
 
 	it("cannot be raised for an update, which says why", async () => {
 		const client = await cluster.client();
@@ -48,15 +46,11 @@ describe("a cluster below the base level, with a dead member", () => {
 describe("a cluster below the base level, with a state machine of its own", () => {
 	useQuickTime();
 	it("has an update that is not complete while a member is dead", async () => {
-		const cluster = await HostCluster.start(3, 0, undefined, [], BASE_LEVEL - 1);
+		using cluster = await HostCluster.start(3, 0, undefined, [], BASE_LEVEL - 1);
 		const status = async () => (await cluster.balsa("status", "--timeout", "2000")).out;
 		const says = (text: string) => /The update is not complete: start and update each member/.test(text);
-		try {
-			for (const id of [1, 2, 3]) cluster.crash(id);
-			for (const id of [1, 2]) await cluster.boot(id, new Tally());
-			await waitFor("the note", 30_000, status, says, String);
-		} finally {
-			cluster.stop();
-		}
+		for (const id of [1, 2, 3]) cluster.crash(id);
+		for (const id of [1, 2]) await cluster.boot(id, new Tally());
+		await waitFor("the note", 30_000, status, says, String);
 	});
 });

@@ -8,8 +8,9 @@ import { NodeFlash, SECTOR_BYTES } from "../../../platform/node/drivers/flash.ts
 import { NodeGauges } from "../../../platform/node/drivers/gauges.ts";
 import { NodeNetwork } from "../../../platform/node/drivers/network.ts";
 import { useQuickTime } from "../../quick-time.ts";
+import { withVariables } from "../connect/variables.ts";
 import { FakeInput } from "./fake-input.ts";
-import { CLUSTER_ID, HostCluster } from "./host-cluster.ts";
+import { HostCluster } from "./host-cluster.ts";
 import { type Outcome, runCommand } from "./in-process.ts";
 
 const run = (words: readonly string[], input = new FakeInput([])): Promise<Outcome> =>
@@ -34,14 +35,12 @@ async function dormant(path: string, port: number): Promise<{ end(): void }> {
 
 describe("values on stdin, pages, and the age of local answers", () => {
 	useQuickTime();
-	let cluster: HostCluster;
+	const cluster = HostCluster.ofSuite(2);
 	let to: string[];
 	before(async () => {
-		cluster = await HostCluster.start(2);
-		to = ["--cluster", `1=${cluster.address(1)},2=${cluster.address(2)}`, "--cluster-id", CLUSTER_ID];
+		to = cluster.flags();
 		for (let look = 0; look < 500 && (await run(["put", "ready", "1", ...to])).code !== 0; look++);
 	});
-	after(() => cluster.stop());
 
 	const every = Uint8Array.from({ length: 256 }, (_, byte) => byte);
 
@@ -111,20 +110,12 @@ describe("values on stdin, pages, and the age of local answers", () => {
 	});
 
 	it("treats an empty environment variable as not set", async () => {
-		const names = ["BALSA_CLUSTER", "BALSA_CLUSTER_ID", "BALSA_STATE"] as const;
-		const before = names.map((name) => process.env[name]);
-		try {
-			for (const name of names) process.env[name] = "";
-			assert.equal((await run(["get", "ready", ...to])).out, "1\n");
-			process.env["BALSA_STATE"] = "/nowhere/state.json";
-			for (const name of ["BALSA_CLUSTER", "BALSA_CLUSTER_ID"]) process.env[name] = "";
-			assert.match((await run(["get", "ready"])).error, /no cluster runs here/);
-		} finally {
-			names.forEach((name, i) => {
-				if (before[i] === undefined) delete process.env[name];
-				else process.env[name] = before[i];
-			});
-		}
+		const empty = { BALSA_CLUSTER: "", BALSA_CLUSTER_ID: "", BALSA_STATE: "" };
+		assert.equal((await withVariables(empty, () => run(["get", "ready", ...to]))).out, "1\n");
+		const { error } = await withVariables({ ...empty, BALSA_STATE: "/nowhere/state.json" }, () =>
+			run(["get", "ready"]),
+		);
+		assert.match(error, /no cluster runs here/);
 	});
 
 	it("status: a member with damaged flash reports its own reason, and there is no leader without it", async () => {

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { suiteFolder } from "../../folders.ts";
 import { runCommand } from "./in-process.ts";
 
 /** In each shell: prints the completions of the words that follow the script. */
@@ -20,11 +20,7 @@ const LINES: readonly (readonly [string[], string[]])[] = [
 ];
 
 describe("balsa completion", () => {
-	let folder: string;
-	before(() => {
-		folder = mkdtempSync(join(tmpdir(), "balsa-"));
-	});
-	after(() => rmSync(folder, { recursive: true }));
+	const folder = suiteFolder();
 
 	// Not every machine has fish. Everywhere, the next test reads its script.
 	const shells = Object.entries(ASK).filter(([shell]) => spawnSync(shell, ["--version"]).status === 0);

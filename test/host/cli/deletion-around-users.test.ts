@@ -4,30 +4,23 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { useQuickTime } from "../../quick-time.ts";
-import { HostCluster } from "./host-cluster.ts";
+import { HostCluster, SECRET } from "./host-cluster.ts";
 
 describe("a deletion around the users, while a dead member keeps the cluster at level 1", () => {
 	useQuickTime();
-	let cluster: HostCluster;
+	const cluster = HostCluster.ofSuite(3, 0, undefined, [SECRET], 1);
 	const file = (name: string) => join(cluster.folder, name);
-	const run = (line: string) => cluster.balsa(...line.split(" "), "--secret-file", file("key"));
-	const done = async (line: string): Promise<string> => {
-		const { code, error, out } = await run(line);
-		assert.equal(code, 0, error);
-		return out;
-	};
+	const run = (line: string) => cluster.balsa(...line.split(" "), "--secret-file", cluster.keyFile);
+	const done = (line: string) => cluster.done(...line.split(" "), "--secret-file", cluster.keyFile);
 	const putKeys = async () => {
 		for (const key of ["0001", "0076", "61"]) await done(`put --hex ${key} 00`);
 	};
 	const count = () => done("get --from-key --hex 00 --count-only");
 
 	before(async () => {
-		cluster = await HostCluster.start(3, 0, undefined, [{ id: 1, bytes: Buffer.alloc(32, 0xa5) }], 1);
 		cluster.crash(3);
-		writeFileSync(file("key"), "a5".repeat(32));
 		await done(`user add door ${file("door.key")}`);
 	});
-	after(() => cluster.stop());
 
 	it("is refused, and both ways that the refusal names work", async () => {
 		await putKeys();

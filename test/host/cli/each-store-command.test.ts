@@ -14,7 +14,7 @@ import { check } from "../../../host/terminal/key-output.ts";
 import { refusal } from "../../../platform/node/client/answers.ts";
 import { CALLED, nameOf, SAMPLES_FILE, sampleOf } from "../../core/store/command-samples.ts";
 import { useQuickTime } from "../../quick-time.ts";
-import { CLUSTER_ID, HostCluster } from "./host-cluster.ts";
+import { HostCluster } from "./host-cluster.ts";
 import { runCommand } from "./in-process.ts";
 
 /** `Client` has a method for each of these, so they need no function in core/client/store-calls.ts. */
@@ -52,12 +52,8 @@ function withCluster(
 	start = async () => unused.pop(),
 ) {
 	return async () => {
-		const cluster = (await start()) ?? assert.fail("no cluster is left");
-		try {
-			await assertSends(operation, () => test(cluster));
-		} finally {
-			cluster.stop();
-		}
+		using cluster = (await start()) ?? assert.fail("no cluster is left");
+		await assertSends(operation, () => test(cluster));
 	};
 }
 
@@ -80,12 +76,8 @@ function describeCommand(operation: number): void {
 			withCluster(operation, async (cluster) => {
 				const [name, values] = partOf(operation, "method");
 				const client = await cluster.client();
-				try {
-					const answer = (await call(client, name, "platform/node/client/client.ts", Object.values(values))) as object;
-					assert.deepEqual(answer, { ...answer, ...sampleOf(operation).gives });
-				} finally {
-					client.destroy();
-				}
+				const answer = (await call(client, name, "platform/node/client/client.ts", Object.values(values))) as object;
+				assert.deepEqual(answer, { ...answer, ...sampleOf(operation).gives });
 			}),
 		);
 
@@ -118,7 +110,7 @@ function describeCommand(operation: number): void {
 
 /** @returns what `balsa` prints for a line, with an empty pipe as its input */
 async function type(cluster: HostCluster, line: string): Promise<string> {
-	const words = [...line.split(" "), "--cluster", `1=${cluster.address(1)}`, "--cluster-id", CLUSTER_ID];
+	const words = [...line.split(" "), ...cluster.flags()];
 	const { error, out } = await runCommand(words, "utf8", { isTerminal: false, read: () => new Uint8Array(0) });
 	return `${out}${error}`.trim();
 }

@@ -92,15 +92,10 @@ describe("the restore of a backup with values that expire", () => {
 	});
 
 	it("gives the other values only the rest of their time", async () => {
-		const restored = await HostCluster.restore(takenAgo(170 * DAY_SECONDS, { secondsLeft: undefined }), 1);
+		using restored = await HostCluster.restore(takenAgo(170 * DAY_SECONDS, { secondsLeft: undefined }), 1);
 		const client = await restored.client();
-		try {
-			const [{ remainingMs }] = (await client.leases()).leases;
-			const days = remainingMs / 1000 / DAY_SECONDS;
-			assert.ok(days > 9.9 && days < 10.5, `${days}`);
-		} finally {
-			client.destroy();
-			restored.stop();
-		}
+		const [{ remainingMs }] = (await client.leases()).leases;
+		const days = remainingMs / 1000 / DAY_SECONDS;
+		assert.ok(days > 9.9 && days < 10.5, `${days}`);
 	});
 });

@@ -1,24 +1,21 @@
 import assert from "node:assert/strict";
-import { closeSync, constants, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { closeSync, constants, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { FlashContent, FlashReport } from "../../../host/cli/node/flash/report.ts";
 import { openLocked } from "../../../platform/node/files/locked-file.ts";
+import { suiteFolder } from "../../folders.ts";
 import { livedFlash, wornFlash } from "./flash-image.ts";
 import { type Outcome, runCommand } from "./in-process.ts";
 
 const SECTOR = 4096;
 
 describe("balsa flash", () => {
-	let folder = "";
-	let path = "";
+	const folder = suiteFolder();
+	const path = join(folder, "1.flash");
 	let whole: Uint8Array;
 	before(() => {
-		folder = mkdtempSync(join(tmpdir(), "balsa-flash-"));
-		path = join(folder, "1.flash");
 		whole = livedFlash(2);
 	});
-	after(() => rmSync(folder, { recursive: true, force: true }));
 
 	/** Runs a command on a file with these bytes, which must not change. */
 	async function flash(command: string, bytes: Uint8Array, ...more: string[]): Promise<Outcome> {

@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Command, PUT, REGISTER } from "../../../core/command.ts";
 import { PROFILE_F, PROFILE_F_PARTITION_BYTES } from "../../../core/limits.ts";
@@ -9,6 +8,7 @@ import { treeEngineOf } from "../../../core/store/lsm/engine.ts";
 import type { FlashReport } from "../../../host/cli/node/flash/report.ts";
 import { CALM } from "../../../sim/options/links.ts";
 import { World } from "../../../sim/world/world.ts";
+import { temporaryFolder } from "../../folders.ts";
 import { runCommand } from "./in-process.ts";
 
 const KEYS = 600;
@@ -50,24 +50,20 @@ function flashWithKeys(): { bytes: Uint8Array; table: number } {
 
 describe("balsa flash inspect, with keys on flash", () => {
 	it("shows levels, runs, fill and wear, and that a table has rotted", async () => {
-		const folder = mkdtempSync(join(tmpdir(), "balsa-flash-"));
-		const path = join(folder, "1.flash");
-		try {
-			const { bytes, table } = flashWithKeys();
-			writeFileSync(path, bytes);
-			const { content }: FlashReport = JSON.parse((await runCommand(["flash", "inspect", path, "--json"])).out);
-			assert.equal(
-				content?.tree?.runs.reduce((sum, { records }) => sum + records, 0),
-				KEYS,
-			);
-			const { out } = await runCommand(["flash", "inspect", path]);
-			assert.match(out, /282-759 +tree +\d runs? in \d+ sectors, .* free; erased 1× on average/);
-			assert.match(out, /level 1: \d+ tables, \d\d% full/);
-			bytes[table + 20] ^= 1;
-			writeFileSync(path, bytes);
-			assert.match((await runCommand(["flash", "inspect", path])).out, /tree +DAMAGED[^$]*cannot start/);
-		} finally {
-			rmSync(folder, { recursive: true, force: true });
-		}
+		using folder = temporaryFolder();
+		const path = join(folder.path, "1.flash");
+		const { bytes, table } = flashWithKeys();
+		writeFileSync(path, bytes);
+		const { content }: FlashReport = JSON.parse((await runCommand(["flash", "inspect", path, "--json"])).out);
+		assert.equal(
+			content?.tree?.runs.reduce((sum, { records }) => sum + records, 0),
+			KEYS,
+		);
+		const { out } = await runCommand(["flash", "inspect", path]);
+		assert.match(out, /282-759 +tree +\d runs? in \d+ sectors, .* free; erased 1× on average/);
+		assert.match(out, /level 1: \d+ tables, \d\d% full/);
+		bytes[table + 20] ^= 1;
+		writeFileSync(path, bytes);
+		assert.match((await runCommand(["flash", "inspect", path])).out, /tree +DAMAGED[^$]*cannot start/);
 	});
 });

@@ -1,4 +1,5 @@
 /** Members that run in this process like processes of a host, and the `balsa` command for them. */
+import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -10,71 +11,78 @@ import type { StateMachine } from "../../../core/state-machine.ts";
 import { BalsaClient, type ClientOptions } from "../../../platform/node/client/client.ts";
 import { parseClusterId } from "../../../platform/node/drivers/cluster-id.ts";
 import { bytesWriter, writeWhole } from "../../../platform/node/files/durable-file.ts";
+import { writeSecretFile } from "../../../platform/node/files/secret-file.ts";
 import { formattedImage } from "../../../platform/node/member/image.ts";
 import { BalsaMember, flashPath } from "../../../platform/node/member/member.ts";
 import { PROFILES } from "../../../platform/node/member/profile.ts";
 import { freePorts } from "../../../scripts/harness/ports.ts";
+import { aroundSuite } from "../../folders.ts";
 import { type Outcome, runCommand } from "./in-process.ts";
 
-const HIGH = 0x0ba15a00;
-const LOW = 0x11223344;
+export const ID = { clusterHigh: 0x0ba15a00, clusterLow: 0x11223344 };
 export const CLUSTER_ID = "0ba15a0011223344";
+export const SECRET = { id: 1, bytes: new Uint8Array(32).fill(0xa5) };
 
 /** @returns the options of `format`, which must say whether there is a key */
 const keyed = (options: readonly string[]) => (options.includes("--secret-file") ? options : [...options, "--no-key"]);
 
+/** `spares` is the number of members that may join later. A low `level` rises as soon as all members answer. */
+type Shape = [first: number, spares?: number, profiles?: typeof PROFILES, secrets?: Secrets, level?: number];
+
 export class HostCluster {
-	readonly folder: string;
+	folder = "";
 	/** By id - 1: the addresses of the first members, and of members that may join. */
-	readonly ports: readonly number[];
+	ports: readonly number[] = [];
 	readonly members = new Map<number, BalsaMember>();
-	readonly #first: number;
+	readonly #clients: BalsaClient[] = [];
+	/** Of the first members. */
+	#ids: number[] = [];
 	#clusterId = CLUSTER_ID;
 
-	private constructor(ports: readonly number[], first: number) {
-		this.folder = mkdtempSync(join(tmpdir(), "balsa-"));
-		this.ports = ports;
-		this.#first = first;
+	static start(...shape: Shape): Promise<HostCluster> {
+		return new HostCluster().#start(...shape);
 	}
 
-	/**
-	 * @param spares number of members that may join later
-	 * @param secrets the cluster's keys, if it has some
-	 * @param level a low one rises as soon as all members answer
-	 */
-	static async start(
-		first: number,
-		spares = 0,
-		[profile] = PROFILES,
-		secrets: Secrets = [],
-		level = HIGHEST_LEVEL,
-	): Promise<HostCluster> {
-		const cluster = new HostCluster(await freePorts(first + spares), first);
+	/** @returns a cluster that runs while the calling suite and its hooks do */
+	static ofSuite(...shape: Shape): HostCluster {
+		const cluster = new HostCluster();
+		aroundSuite(
+			() => cluster.#start(...shape),
+			() => cluster.stop(),
+		);
+		return cluster;
+	}
+
+	async #place(first: number, spares = 0): Promise<void> {
+		this.ports = await freePorts(first + spares);
+		this.folder = mkdtempSync(join(tmpdir(), "balsa-"));
+		this.#ids = Array.from({ length: first }, (_, at) => at + 1);
+	}
+
+	async #start(...[first, spares, [profile] = PROFILES, secrets = [], level = HIGHEST_LEVEL]: Shape): Promise<this> {
+		await this.#place(first, spares);
+		if (secrets.length > 0) writeSecretFile(this.keyFile, secrets[0]);
 		const configuration = Object.assign(new Configuration(7), { level });
-		const ids = Array.from({ length: first }, (_, at) => at + 1);
-		for (const id of ids) configuration.add(id, 1, ROLE_VOTER, 0x7f000001, cluster.port(id));
-		for (const id of ids) {
-			const identity = { clusterHigh: HIGH, clusterLow: LOW, id, incarnation: 1 };
+		for (const id of this.#ids) configuration.add(id, 1, ROLE_VOTER, 0x7f000001, this.port(id));
+		for (const id of this.#ids) {
+			const identity = { ...ID, id, incarnation: 1 };
 			const image = formattedImage(identity, configuration, profile.limits, profile.partitionBytes, 0, secrets);
 			// After one long write, Linux would count up to 2 MiB for each small write of the member.
-			writeWhole(flashPath(cluster.folder, id), bytesWriter(image));
+			writeWhole(flashPath(this.folder, id), bytesWriter(image));
 		}
-		await Promise.all(ids.map((id) => cluster.boot(id)));
-		return cluster;
+		await Promise.all(this.#ids.map((id) => this.boot(id)));
+		return this;
 	}
 
 	/** Makes a cluster of a backup with `balsa restore`, and boots it. */
 	static async restore(backup: string, first: number, ...more: readonly string[]): Promise<HostCluster> {
-		const cluster = new HostCluster(await freePorts(first), first);
-		const ids = Array.from({ length: first }, (_, at) => at + 1);
-		const peers = ids.map((id) => `${id}=${cluster.address(id)}`).join(",");
-		const { code, error, out } = await runCommand([
-			...["restore", backup, "--peers", peers, "--data", cluster.folder],
-			...more,
-		]);
+		const cluster = new HostCluster();
+		await cluster.#place(first);
+		const words = ["restore", backup, "--peers", cluster.addresses(), "--data", cluster.folder];
+		const { code, error, out } = await runCommand([...words, ...more]);
 		if (code !== 0) throw new Error(error);
 		cluster.#clusterId = /new cluster ([0-9a-f]{16})/.exec(out)?.[1] ?? "";
-		await Promise.all(ids.map((id) => cluster.boot(id)));
+		await Promise.all(cluster.#ids.map((id) => cluster.boot(id)));
 		return cluster;
 	}
 
@@ -86,9 +94,33 @@ export class HostCluster {
 		return `127.0.0.1:${this.port(id)}`;
 	}
 
+	/** @returns members as --cluster takes them */
+	addresses(ids: readonly number[] = this.#ids): string {
+		return ids.map((id) => `${id}=${this.address(id)}`).join();
+	}
+
+	/** @returns the options of a command that name the cluster */
+	flags(ids?: readonly number[]): string[] {
+		return ["--cluster", this.addresses(ids), "--cluster-id", this.#clusterId];
+	}
+
+	endpoint(id: number) {
+		return { id, address: "127.0.0.1", port: this.port(id) };
+	}
+
+	/** The options of a client of the first members. */
+	get target() {
+		return { ...(parseClusterId(this.#clusterId) ?? assert.fail()), members: this.#ids.map((id) => this.endpoint(id)) };
+	}
+
+	/** Has the first of the keys with which the cluster started. */
+	get keyFile(): string {
+		return join(this.folder, "host-cluster.key");
+	}
+
 	/** The node knows its own address; the configuration tells those of the others. */
 	async boot(id: number, machine?: StateMachine): Promise<void> {
-		const peers = [{ id, address: "127.0.0.1", port: this.port(id) }];
+		const peers = [this.endpoint(id)];
 		this.members.set(id, await BalsaMember.open({ id, peers, data: this.folder, ...(machine && { machine }) }));
 	}
 
@@ -108,31 +140,29 @@ export class HostCluster {
 		client.destroy();
 	}
 
-	/** Opens a client of the first members. */
+	/** Opens a client of the first members, which `stop` destroys. */
 	async client(key?: ClientOptions["key"]): Promise<BalsaClient> {
-		const members = Array.from({ length: this.#first }, (_, at) => ({
-			id: at + 1,
-			address: "127.0.0.1",
-			port: this.ports[at],
-		}));
-		const id = parseClusterId(this.#clusterId) ?? { clusterHigh: 0, clusterLow: 0 };
-		return BalsaClient.open({ ...id, members, key });
+		const client = await BalsaClient.open({ ...this.target, key });
+		this.#clients.push(client);
+		return client;
 	}
 
 	/** Runs the command with the first members as its cluster. */
 	balsa(...words: string[]): Promise<Outcome> {
-		return this.balsaAt(
-			Array.from({ length: this.#first }, (_, at) => at + 1),
-			...words,
-		);
+		return this.balsaAt(this.#ids, ...words);
+	}
+
+	/** @returns what a command prints that must succeed */
+	async done(...words: string[]): Promise<string> {
+		const { code, error, out } = await this.balsa(...words);
+		assert.equal(code, 0, error);
+		return out;
 	}
 
 	/** Runs the command with only these members as its cluster. */
-	async balsaAt(ids: readonly number[], ...words: string[]): Promise<Outcome> {
-		const addresses = ids.map((id) => `${id}=${this.address(id)}`).join(",");
+	balsaAt(ids: readonly number[], ...words: string[]): Promise<Outcome> {
 		const end = words.includes("--") ? words.indexOf("--") : words.length;
-		words.splice(end, 0, "--cluster", addresses, "--cluster-id", this.#clusterId);
-		return runCommand(words);
+		return runCommand(words.toSpliced(end, 0, ...this.flags(ids)));
 	}
 
 	/** Formats and boots a node that waits to be added. */
@@ -152,7 +182,12 @@ export class HostCluster {
 		this.members.set(spare, await BalsaMember.open({ id, peers, data }));
 	}
 
+	[Symbol.dispose](): void {
+		this.stop();
+	}
+
 	stop(): void {
+		for (const client of this.#clients) client.destroy();
 		for (const id of [...this.members.keys()]) this.crash(id);
 		rmSync(this.folder, { recursive: true });
 	}

@@ -1,16 +1,15 @@
 /** Commands that the launcher of emulated boards carries out. */
 import { strict as assert } from "node:assert";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { rmSync, writeFileSync } from "node:fs";
 import { createServer, type Server } from "node:net";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { parseRequest } from "../../../host/emulator/requests.ts";
 import { UdpCluster } from "../../platform/node/udp-cluster.ts";
+import { Scratch } from "../../stored/golden.ts";
 import { runCommand } from "./in-process.ts";
 
 describe("balsa: node and net", () => {
 	let udp: UdpCluster;
-	let folder: string;
+	const scratch = new Scratch();
 	const inherited = process.env.BALSA_STATE;
 	let server: Server | undefined;
 	const requests: unknown[] = [];
@@ -19,7 +18,7 @@ describe("balsa: node and net", () => {
 
 	/** A launcher that answers each request line with `reply`. */
 	async function launcher(reply: string): Promise<void> {
-		const path = join(folder, "control");
+		const path = scratch.path("control");
 		requests.length = 0;
 		server = createServer((socket) => {
 			socket.on("data", (data) => {
@@ -33,15 +32,13 @@ describe("balsa: node and net", () => {
 
 	beforeEach(async () => {
 		udp = await UdpCluster.start(5);
-		folder = mkdtempSync(join(tmpdir(), "balsa-"));
-		process.env.BALSA_STATE = join(folder, "state.json");
+		process.env.BALSA_STATE = scratch.path("state.json");
 	});
 
 	afterEach(() => {
 		server?.close();
 		server = undefined;
 		udp.stop();
-		rmSync(folder, { recursive: true });
 		if (inherited === undefined) delete process.env.BALSA_STATE;
 		else process.env.BALSA_STATE = inherited;
 	});
@@ -89,12 +86,12 @@ describe("balsa: node and net", () => {
 	});
 
 	it("says in words that the launcher is gone, silent or confused", async () => {
-		runLocally(join(folder, "nobody"));
+		runLocally(scratch.path("nobody"));
 		assert.match((await runCommand(["net", "heal"])).error, /^balsa: NO_CLUSTER: .*npm start/);
 		await launcher("");
 		assert.match((await runCommand(["net", "heal"])).error, /^balsa: NO_CLUSTER: .*without an answer/);
 		server?.close();
-		rmSync(join(folder, "control"), { force: true });
+		rmSync(scratch.path("control"), { force: true });
 		await launcher("certainly\n");
 		assert.match((await runCommand(["net", "heal"])).error, /^balsa: BAD_REPLY: /);
 	});

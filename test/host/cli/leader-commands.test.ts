@@ -6,13 +6,8 @@ import type { Outcome } from "./in-process.ts";
 
 describe("balsa: leadership, and reads at one member", () => {
 	useQuickTime();
-	let cluster: HostCluster;
+	const cluster = HostCluster.ofSuite(3);
 	const balsa = (...words: string[]): Promise<Outcome> => cluster.balsa(...words);
-
-	before(async () => {
-		cluster = await HostCluster.start(3);
-	});
-	after(() => cluster.stop());
 
 	it("moves leadership to the requested member, or to any other", async () => {
 		assert.equal((await balsa("put", "colour", "blue")).code, 0);

@@ -5,19 +5,9 @@ import { HostCluster } from "./host-cluster.ts";
 
 describe("balsa lease", () => {
 	useQuickTime();
-	let cluster: HostCluster;
+	const cluster = HostCluster.ofSuite(1);
 
-	before(async () => {
-		cluster = await HostCluster.start(1);
-	});
-
-	after(() => cluster.stop());
-
-	async function out(...words: string[]): Promise<string> {
-		const outcome = await cluster.balsa(...words);
-		assert.equal(outcome.code, 0, outcome.error);
-		return outcome.out;
-	}
+	const out = (...words: string[]) => cluster.done(...words);
 
 	it("ttl and list tell how long leases live, and which keys end with them", async () => {
 		assert.equal(await out("lease", "list"), "");

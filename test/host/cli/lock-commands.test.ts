@@ -1,6 +1,6 @@
 /** `balsa lock` and `balsa elect`: in this process against real members, and as processes that get signals. */
 import assert from "node:assert/strict";
-import { type ChildProcess, spawn } from "node:child_process";
+import { spawn } from "node:child_process";
 import { createSocket, type RemoteInfo } from "node:dgram";
 import { once } from "node:events";
 import { closeSync, existsSync, openSync, readFileSync, writeFileSync } from "node:fs";
@@ -8,41 +8,31 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { livingProcesses } from "../../../host/cli/locks/process-table.ts";
 import { spawnTied } from "../../../host/system/tied.ts";
+import { Program } from "../../boards/program.ts";
 import { useQuickTime } from "../../quick-time.ts";
+import { eventually } from "../emulator/wait.ts";
 import { CLUSTER_ID, HostCluster } from "./host-cluster.ts";
 import { type Outcome, runCommand } from "./in-process.ts";
+import { COMMAND } from "./processes.ts";
 
-const COMMAND = join(import.meta.dirname, "../../../host/cli/balsa.mjs");
 const PAGE = join(import.meta.dirname, "../../../docs/client.md");
 
 describe("balsa lock and elect", () => {
 	useQuickTime();
-	let cluster: HostCluster;
+	const cluster = HostCluster.ofSuite(1);
 	let to: string[];
 
-	before(async () => {
-		cluster = await HostCluster.start(1);
-		to = ["--cluster", `1=${cluster.address(1)}`, "--cluster-id", CLUSTER_ID];
+	before(() => {
+		to = cluster.flags();
 	});
-
-	after(() => cluster.stop());
 
 	/** @param words of the subcommand; its options come before them */
 	function run(command: string, ...words: string[]): Promise<Outcome> {
 		return runCommand([command, ...to, ...words]);
 	}
 
-	function start(command: string, ...words: string[]): ChildProcess & { text: () => string } {
-		const child = spawn(process.execPath, [COMMAND, command, ...to, ...words], { stdio: ["ignore", "pipe", "pipe"] });
-		let text = "";
-		for (const stream of [child.stdout, child.stderr]) stream.on("data", (data) => (text += data));
-		return Object.assign(child, { text: () => text });
-	}
-
-	async function until(isTrue: () => boolean): Promise<void> {
-		for (let look = 0; look < 3000 && !isTrue(); look++) await sleep(20);
-		assert.ok(isTrue(), "it never happens");
-	}
+	const start = (command: string, ...words: string[]) =>
+		new Program(process.execPath, [COMMAND, command, ...to, ...words]);
 
 	async function locks(): Promise<string> {
 		return (await run("get", "--prefix", "--keys-only", "job/")).out;
@@ -95,7 +85,7 @@ describe("balsa lock and elect", () => {
 		const file = join(cluster.folder, "told");
 		const script = `trap 'echo told >${file}; exit 0' TERM; echo $BALSA_KEY >${file}.key; while :; do sleep 0.1; done`;
 		const holding = run("lock", "--ttl", "3", "job", "--", "sh", "-c", script);
-		await until(() => existsSync(`${file}.key`));
+		await eventually(() => existsSync(`${file}.key`));
 		const [, lease] = /"lease":(\d+)/.exec((await cluster.balsa("lease", "list", "--json")).out) ?? [];
 		assert.equal((await cluster.balsa("lease", "revoke", lease)).code, 0);
 		const { code, error } = await holding;
@@ -117,7 +107,7 @@ describe("balsa lock and elect", () => {
 
 	it("let a server run on that the command has started, also when they have ended themselves", async () => {
 		const file = join(cluster.folder, "server");
-		assert.deepEqual(await once(start("lock", ...family(file, "exit 7")), "close"), [7, null]);
+		assert.deepEqual(await once(start("lock", ...family(file, "exit 7")).child, "close"), [7, null]);
 		await sleep(200);
 		assert.equal(lives(file), true);
 		process.kill(Number(readFileSync(file, "utf8")), "SIGKILL");
@@ -133,7 +123,7 @@ describe("balsa lock and elect", () => {
 	it("end all processes of the command when the lock is lost", async () => {
 		const file = join(cluster.folder, "lost");
 		const holding = run("lock", "--ttl", "3", ...family(file, "wait"));
-		await until(() => existsSync(file));
+		await eventually(() => existsSync(file));
 		await run("delete", (await locks()).trim());
 		assert.deepEqual([(await holding).code, lives(file)], [75, false]);
 	});
@@ -156,7 +146,7 @@ describe("balsa lock and elect", () => {
 		const { cut, options } = await relayed();
 		const words = ["--grace", "4000", ...family(file, "wait").slice(2)];
 		const holding = runCommand(["lock", ...options, "--timeout", "1000", "--keep-trying", "--ttl", "3", ...words]);
-		await until(() => existsSync(file));
+		await eventually(() => existsSync(file));
 		cut();
 		const next = run("lock", "job", "--", "sh", "-c", `! grep -qs ') [^Z]' /proc/$(cat ${file})/stat`);
 		assert.deepEqual([(await next).code, (await holding).code], [0, 75]);
@@ -219,9 +209,9 @@ describe("balsa lock and elect", () => {
 
 	it("end all processes of the command on SIGTERM, before the next holder begins", async () => {
 		const file = join(cluster.folder, "ended");
-		const holder = start("lock", ...family(file, "wait"));
+		const { child: holder } = start("lock", ...family(file, "wait"));
 		const ended = once(holder, "close");
-		await until(() => existsSync(file));
+		await eventually(() => existsSync(file));
 		const next = run("lock", "job", "--", "sh", "-c", `! grep -qs ') [^Z]' /proc/$(cat ${file})/stat`);
 		holder.kill("SIGTERM");
 		assert.deepEqual([(await next).code, lives(file), await ended], [0, false, [128 + 15, null]]);
@@ -231,9 +221,9 @@ describe("balsa lock and elect", () => {
 		const file = join(cluster.folder, "killed");
 		const words = [COMMAND, "lock", ...to, ...family(file, "wait", "other")];
 		const holder = spawn(process.execPath, words, { stdio: "ignore", detached: true });
-		await until(() => existsSync(file));
+		await eventually(() => existsSync(file));
 		holder.kill("SIGKILL");
-		await until(() => !lives(file));
+		await eventually(() => !lives(file));
 	});
 
 	// The `script` of macOS has other options.
@@ -246,9 +236,9 @@ describe("balsa lock and elect", () => {
 		let text = "";
 		terminal.stdout.on("data", (data) => (text += data));
 		const ended = once(terminal, "close");
-		await until(() => existsSync(file));
+		await eventually(() => existsSync(file));
 		terminal.stdin.write("secret\n");
-		await until(() => text.includes("got secret"));
+		await eventually(() => text.includes("got secret"));
 		terminal.stdin.write("\x03");
 		assert.deepEqual([await ended, lives(file), await locks()], [[9, null], false, ""]);
 	});
@@ -279,30 +269,30 @@ describe("balsa lock and elect", () => {
 		const impatient = await run("lock", "--keep-trying", "--timeout", "200", "--wait", "600", "job", "--", "true");
 		assert.match(`${impatient.code} ${impatient.error}`, /^1 balsa: UNREACHABLE/);
 		const waiting = start("lock", "--keep-trying", "--timeout", "200", "job", "--", "echo", "done");
-		const ended = once(waiting, "close");
-		await until(() => waiting.text() !== "");
+		const ended = once(waiting.child, "close");
+		await eventually(() => waiting.output !== "");
 		await cluster.boot(1);
 		assert.deepEqual(await ended, [0, null]);
-		assert.equal(waiting.text(), "balsa: note: UNREACHABLE; still trying for lock job (--wait limits that)\ndone\n");
+		assert.equal(waiting.output, "balsa: note: UNREACHABLE; still trying for lock job (--wait limits that)\ndone\n");
 	});
 
 	it("wait no longer than they are told, and leave the line on Ctrl-C", async () => {
 		const leader = start("elect", "job", "kitchen");
-		await until(() => leader.text().includes("\n"));
-		assert.match(leader.text(), /^leadership of job: token \d+, key job\/w[0-9a-f]{12}\n$/);
-		const token = / token (\d+)/.exec(leader.text())?.[1];
+		await eventually(() => leader.output.includes("\n"));
+		assert.match(leader.output, /^leadership of job: token \d+, key job\/w[0-9a-f]{12}\n$/);
+		const token = / token (\d+)/.exec(leader.output)?.[1];
 		assert.equal((await run("elect", "job")).out, `kitchen\t${token}\n`);
 		const late = await run("elect", "--wait", "300", "job", "hall", "--", "true");
 		assert.equal(late.code, 1);
 		assert.match(late.error, /^balsa: TAKEN: another program has leadership of job;/);
 		const waiting = start("lock", "job");
 		for (let look = 0; look < 1200 && (await locks()).split("\n").length < 3; look++) await sleep(50);
-		const ended = once(waiting, "close");
-		waiting.kill("SIGINT");
-		assert.deepEqual([await ended, waiting.text()], [[130, null], ""]);
+		const ended = once(waiting.child, "close");
+		waiting.child.kill("SIGINT");
+		assert.deepEqual([await ended, waiting.output], [[130, null], ""]);
 		assert.equal((await locks()).split("\n").length, 2);
-		const resigned = once(leader, "close");
-		leader.kill("SIGTERM");
+		const resigned = once(leader.child, "close");
+		leader.child.kill("SIGTERM");
 		assert.deepEqual(await resigned, [0, null]);
 		const nobody = await run("elect", "job");
 		assert.deepEqual([nobody.code, nobody.out], [1, ""]);

@@ -9,12 +9,8 @@ import { HostCluster } from "./host-cluster.ts";
 
 describe("balsa log", () => {
 	useQuickTime();
-	let cluster: HostCluster;
-	before(async () => {
-		cluster = await HostCluster.start(3);
-		await cluster.settle();
-	});
-	after(() => cluster.stop());
+	const cluster = HostCluster.ofSuite(3);
+	before(() => cluster.settle());
 
 	it("says what happened before it began, in words and as JSON", async () => {
 		const { out } = await cluster.balsa("log");
@@ -48,7 +44,6 @@ describe("balsa log", () => {
 		await until("all NO_LEADER");
 		for (const id of [1, 2]) await cluster.boot(id);
 		await until("all NO_LEADER-ended");
-		client.destroy();
 	});
 
 	it("reads all 64 events of a ring in their order, and says how many are forgotten", async () => {
@@ -62,6 +57,5 @@ describe("balsa log", () => {
 			"has forgotten 6 events",
 			...Array.from({ length: 64 }, (_, at) => `wakes in term ${at + 7}`),
 		]);
-		client.destroy();
 	});
 });

@@ -3,13 +3,12 @@ import assert from "node:assert/strict";
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
 import { closeSync, openSync } from "node:fs";
-import { join } from "node:path";
 import { promisify } from "node:util";
 import { escaped, inert } from "../../../host/terminal/terminal-text.ts";
 import { useQuickTime } from "../../quick-time.ts";
 import { CLUSTER_ID, HostCluster } from "./host-cluster.ts";
+import { COMMAND } from "./processes.ts";
 
-const COMMAND = join(import.meta.dirname, "../../../host/cli/balsa.mjs");
 const ACTING = "ä\x1b[2J\x7f\x9b\u202e\r👩‍🔧\t";
 
 describe("text of other people", () => {
@@ -29,12 +28,8 @@ describe("text of other people", () => {
 // macOS has no /dev/full, and its `script` has other options.
 (process.platform === "linux" ? describe : describe.skip)("the output of a process", () => {
 	useQuickTime();
-	let cluster: HostCluster;
-	before(async () => {
-		cluster = await HostCluster.start(1);
-		await cluster.balsa("put", "key", ACTING);
-	});
-	after(() => cluster.stop());
+	const cluster = HostCluster.ofSuite(1);
+	before(() => cluster.balsa("put", "key", ACTING));
 
 	it("has the exact bytes of a value in a pipe, and escapes at a terminal", async () => {
 		const get = `'${process.execPath}' '${COMMAND}' get key --cluster 1=${cluster.address(1)} --cluster-id ${CLUSTER_ID}`;

@@ -9,16 +9,14 @@ import { HostCluster } from "./host-cluster.ts";
 
 describe("balsa page", () => {
 	const secrets = [2, 1].map((id) => ({ id, bytes: new Uint8Array(32).fill(0xa0 + id) }));
-	let cluster: HostCluster;
+	const cluster = HostCluster.ofSuite(1, 1, undefined, secrets);
 	const fileOf = (id: number) => join(cluster.folder, `${id}.key`);
 	before(async () => {
-		cluster = await HostCluster.start(1, 1, undefined, secrets);
 		for (const { id } of secrets) writeFileSync(fileOf(id), `${id} ${`a${id}`.repeat(32)}\n`);
 		// The commands below have too little time for the first election.
 		const { code, error } = await cluster.balsa("put", "a", "1", "--secret-file", fileOf(2), "--timeout", "60000");
 		assert.equal(code, 0, error);
 	});
-	after(() => cluster.stop());
 	afterEach(() => mock.restoreAll());
 
 	for (const [id, cause] of [

@@ -1,9 +1,7 @@
 /** Copying a URL from a page or a chat adds characters that nobody sees. */
 import assert from "node:assert/strict";
-import { join } from "node:path";
 import { openUrl, URLS } from "../../../application/alerts/records.ts";
 import { NODE_CIPHER } from "../../../platform/node/drivers/cipher.ts";
-import { writeSecretFile } from "../../../platform/node/files/secret-file.ts";
 import { useQuickTime } from "../../quick-time.ts";
 import { HostCluster } from "./host-cluster.ts";
 
@@ -12,11 +10,7 @@ const CLEAN = "http://127.0.0.1:1/topic";
 
 describe("a pasted URL", () => {
 	useQuickTime();
-	let cluster: HostCluster;
-	before(async () => {
-		cluster = await HostCluster.start(1, 0, undefined, [SECRET]);
-	});
-	after(() => cluster.stop());
+	const cluster = HostCluster.ofSuite(1, 0, undefined, [SECRET]);
 
 	it("is refused for the alerts if an invisible character would name another topic", async () => {
 		for (const pasted of [`${CLEAN}\u200b`, `\u202a${CLEAN}\u202c`, CLEAN.replace("top", "top\u00ad")]) {
@@ -38,9 +32,7 @@ describe("a pasted URL", () => {
 	});
 
 	it("is stored for the alerts without the spaces around it", async () => {
-		const file = join(cluster.folder, "cluster.key");
-		writeSecretFile(file, SECRET);
-		const balsa = (...words: string[]) => cluster.balsa(...words, "--secret-file", file);
+		const balsa = (...words: string[]) => cluster.balsa(...words, "--secret-file", cluster.keyFile);
 		for (const pasted of [`${CLEAN}\u00a0`, ` ${CLEAN}\r\n`]) {
 			const command = balsa("alerts", "--url", pasted, "--alive-url", "off");
 			let hasEnded = false;

@@ -8,7 +8,7 @@ import { fileURLToPath } from "node:url";
 import { freePorts } from "../../../scripts/harness/ports.ts";
 import { type Outcome, runCommand } from "./in-process.ts";
 
-const COMMAND = fileURLToPath(new URL("../../../host/cli/balsa.mjs", import.meta.url));
+export const COMMAND = fileURLToPath(new URL("../../../host/cli/balsa.mjs", import.meta.url));
 
 /** Runs one command until it ends. @param input its stdin; undefined: empty, and not a terminal */
 export async function balsa(

@@ -10,11 +10,11 @@ import { formattedImage } from "../../../platform/node/member/image.ts";
 import { flashPath } from "../../../platform/node/member/member.ts";
 import { PROFILES, profileNamed, profileOf, profileOfFile } from "../../../platform/node/member/profile.ts";
 import { useQuickTime } from "../../quick-time.ts";
-import { CLUSTER_ID, HostCluster } from "./host-cluster.ts";
+import { CLUSTER_ID, HostCluster, ID } from "./host-cluster.ts";
 import { runCommand } from "./in-process.ts";
 
 const A = profileNamed("A");
-const IDENTITY = { clusterHigh: 0x0ba15a00, clusterLow: 0x11223344, id: 1, incarnation: 1 };
+const IDENTITY = { ...ID, id: 1, incarnation: 1 };
 
 describe("profile A", () => {
 	useQuickTime();
@@ -34,8 +34,7 @@ describe("profile A", () => {
 
 	it("is served, reached through the gateway, backed up, restored, inspected and recovered", async () => {
 		const cluster = await HostCluster.start(1, 0, [A]);
-		const members = [{ id: 1, address: "127.0.0.1", port: cluster.port(1) }];
-		const gateway = await Gateway.open({ cluster: { ...IDENTITY, members }, listen: "127.0.0.1:0" });
+		const gateway = await Gateway.open({ cluster: cluster.target, listen: "127.0.0.1:0" });
 		const etcd = new Etcd3({ hosts: `127.0.0.1:${gateway.port}` });
 		try {
 			await cluster.settle();

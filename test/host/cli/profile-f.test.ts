@@ -1,7 +1,6 @@
 /** Profile F through the commands: restore, serve, count, backup, format and recover. */
 import assert from "node:assert/strict";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Configuration, ROLE_VOTER } from "../../../core/configuration.ts";
@@ -24,6 +23,7 @@ import { parseClusterId } from "../../../platform/node/drivers/cluster-id.ts";
 import { formattedImage, ImageFlash } from "../../../platform/node/member/image.ts";
 import { BalsaMember, flashPath } from "../../../platform/node/member/member.ts";
 import { profileNamed, profileOfFile } from "../../../platform/node/member/profile.ts";
+import { suiteFolder } from "../../folders.ts";
 import { useQuickTime } from "../../quick-time.ts";
 import { CLUSTER_ID, HostCluster } from "./host-cluster.ts";
 import { runCommand } from "./in-process.ts";
@@ -63,22 +63,16 @@ function imageOf({ limits, partitionBytes }: typeof F): Uint8Array {
 describe("profile F in the commands", () => {
 	useQuickTime();
 	const full = backupOf(KEYS, 3);
-	let folder: string;
-	let path: string;
+	const folder = suiteFolder();
+	const path = join(folder, "full.balsa");
 	let cluster: HostCluster;
 	let client: BalsaClient;
 	before(async () => {
-		folder = mkdtempSync(join(tmpdir(), "balsa-f-"));
-		path = join(folder, "full.balsa");
 		writeFileSync(path, backupText(full));
 		cluster = await HostCluster.restore(path, 1, "--profile", "F");
 		client = await cluster.client();
 	});
-	after(() => {
-		client.destroy();
-		cluster.stop();
-		rmSync(folder, { recursive: true });
-	});
+	after(() => cluster.stop());
 
 	it("restores a full store into a tree, and backs the same keys up again", async () => {
 		assert.ok(treeEngineOf(cluster.members.get(1)?.running.machine));

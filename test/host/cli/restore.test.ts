@@ -16,6 +16,7 @@ import { survivorOf } from "../../../platform/node/member/tree-image.ts";
 import { useQuickTime } from "../../quick-time.ts";
 import { FIRST_RELEASE as golden, Scratch } from "../../stored/golden.ts";
 import { CLUSTER_ID, PEERS } from "../../stored/samples.ts";
+import { withVariables } from "../connect/variables.ts";
 import { HostCluster } from "./host-cluster.ts";
 import { type Outcome, runCommand } from "./in-process.ts";
 
@@ -23,10 +24,8 @@ const KEY = golden.path("second.key");
 /** Of a cluster of profile A with a key, a user, a lease, a preferred leader and reads under a lease. */
 const WITH_SETTINGS = join(import.meta.dirname, "../../stored/backups/settings.balsa");
 
-async function withVariable(secretFile: string, words: readonly string[]): Promise<Outcome> {
-	process.env["BALSA_SECRET_FILE"] = secretFile;
-	return runCommand(words).finally(() => delete process.env["BALSA_SECRET_FILE"]);
-}
+const withVariable = (secretFile: string, words: readonly string[]) =>
+	withVariables({ BALSA_SECRET_FILE: secretFile }, () => runCommand(words));
 
 describe("a new cluster from old data", () => {
 	useQuickTime();
@@ -167,29 +166,24 @@ describe("a new cluster from old data", () => {
 	});
 
 	it("has the same settings and users in its own backup, also with the key of a reader", async () => {
-		const cluster = await HostCluster.restore(takenAgo(0), 1, "--secret-file", KEY);
+		using cluster = await HostCluster.restore(takenAgo(0), 1, "--secret-file", KEY);
 		const path = scratch.path("again.balsa");
 		const backUp = async (key: string) => {
-			const { code, error } = await cluster.balsa("backup", path, "--secret-file", key);
-			assert.equal(code, 0, error);
+			await cluster.done("backup", path, "--secret-file", key);
 			return readBackupFile(path);
 		};
-		try {
-			const kept = ({ configuration, hasKey, leases, pairs, priorities, profile }: Backup) => [
-				configuration,
-				hasKey,
-				leases,
-				pairs,
-				priorities,
-				profile,
-			];
-			const old = readBackupFile(WITH_SETTINGS);
-			const raised = { ...old, configuration: { ...old.configuration, level: BASE_LEVEL } };
-			assert.deepEqual(kept(await backUp(KEY)), kept(raised));
-			await cluster.balsa("user", "add", "reader", scratch.path("reader.key"), "--secret-file", KEY);
-			assert.equal((await backUp(scratch.path("reader.key"))).pairs.filter(isUser).length, 2);
-		} finally {
-			cluster.stop();
-		}
+		const kept = ({ configuration, hasKey, leases, pairs, priorities, profile }: Backup) => [
+			configuration,
+			hasKey,
+			leases,
+			pairs,
+			priorities,
+			profile,
+		];
+		const old = readBackupFile(WITH_SETTINGS);
+		const raised = { ...old, configuration: { ...old.configuration, level: BASE_LEVEL } };
+		assert.deepEqual(kept(await backUp(KEY)), kept(raised));
+		await cluster.balsa("user", "add", "reader", scratch.path("reader.key"), "--secret-file", KEY);
+		assert.equal((await backUp(scratch.path("reader.key"))).pairs.filter(isUser).length, 2);
 	});
 });

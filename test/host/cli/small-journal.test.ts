@@ -52,38 +52,33 @@ describe("the small journal of profile A", () => {
 	});
 
 	it("takes a full snapshot from a member with 1 MiB, and is served, inspected and recovered", async () => {
-		const cluster = await HostCluster.start(1, 1, [profileNamed("A")]);
-		try {
-			await cluster.settle();
-			const client = await cluster.client();
-			// The leader's log no longer has the first of these.
-			for (let put = 0; put < 2 * PROFILE_A.snapshotEvery + KEYS; put += 4) {
-				const answers = await Promise.all([0, 1, 2, 3].map((at) => client.put(keyOf(put + at), textOf(put))));
-				assert.ok(answers.every(({ reason }) => reason === DONE));
-			}
-			client.destroy();
-			const path = flashPath(cluster.folder, 2);
-			const identity = { clusterHigh: 0x0ba15a00, clusterLow: 0x11223344, id: 2, incarnation: 1 };
-			const image = formattedImage(identity, joiningConfiguration(identity), PROFILE_A, SMALL_PARTITION_BYTES);
-			writeWhole(path, bytesWriter(image));
-			await cluster.boot(2);
-			const added = await cluster.balsa("member", "add", "2", "--address", cluster.address(2));
-			assert.equal(added.code, 0, added.error);
-			assert.ok((cluster.members.get(2)?.running.journal.snapshotIndex ?? 0) >= PROFILE_A.snapshotEvery);
-			for (const id of [1, 2]) cluster.crash(id);
-
-			assert.match((await runCommand(["flash", "verify", path])).out, /whole/);
-			assert.equal((await runCommand(["recover", path, "--force", "--cluster-id", CLUSTER_ID])).code, 0);
-			const { name, partitionBytes } = profileOfFile(path);
-			assert.deepEqual([name, partitionBytes, readFileSync(path).length], ["A", 448 * 1024, 448 * 1024]);
-			await cluster.boot(2);
-			assert.equal(cluster.members.get(2)?.running.store.keys.count, KEYS);
-			cluster.crash(2);
-
-			writeFileSync(path, readFileSync(path).fill(0, 0, 8192));
-			assert.match((await runCommand(["flash", "inspect", path])).out, /SUPERBLOCK_DAMAGED/);
-		} finally {
-			cluster.stop();
+		using cluster = await HostCluster.start(1, 1, [profileNamed("A")]);
+		await cluster.settle();
+		const client = await cluster.client();
+		// The leader's log no longer has the first of these.
+		for (let put = 0; put < 2 * PROFILE_A.snapshotEvery + KEYS; put += 4) {
+			const answers = await Promise.all([0, 1, 2, 3].map((at) => client.put(keyOf(put + at), textOf(put))));
+			assert.ok(answers.every(({ reason }) => reason === DONE));
 		}
+		const path = flashPath(cluster.folder, 2);
+		const identity = { clusterHigh: 0x0ba15a00, clusterLow: 0x11223344, id: 2, incarnation: 1 };
+		const image = formattedImage(identity, joiningConfiguration(identity), PROFILE_A, SMALL_PARTITION_BYTES);
+		writeWhole(path, bytesWriter(image));
+		await cluster.boot(2);
+		const added = await cluster.balsa("member", "add", "2", "--address", cluster.address(2));
+		assert.equal(added.code, 0, added.error);
+		assert.ok((cluster.members.get(2)?.running.journal.snapshotIndex ?? 0) >= PROFILE_A.snapshotEvery);
+		for (const id of [1, 2]) cluster.crash(id);
+
+		assert.match((await runCommand(["flash", "verify", path])).out, /whole/);
+		assert.equal((await runCommand(["recover", path, "--force", "--cluster-id", CLUSTER_ID])).code, 0);
+		const { name, partitionBytes } = profileOfFile(path);
+		assert.deepEqual([name, partitionBytes, readFileSync(path).length], ["A", 448 * 1024, 448 * 1024]);
+		await cluster.boot(2);
+		assert.equal(cluster.members.get(2)?.running.store.keys.count, KEYS);
+		cluster.crash(2);
+
+		writeFileSync(path, readFileSync(path).fill(0, 0, 8192));
+		assert.match((await runCommand(["flash", "inspect", path])).out, /SUPERBLOCK_DAMAGED/);
 	});
 });

@@ -13,13 +13,11 @@ const LIMIT_MS = 60_000;
 
 describe("balsa status, with failing hardware,", () => {
 	useQuickTime();
-	let cluster: HostCluster;
+	const cluster = HostCluster.ofSuite(3);
 	before(async () => {
-		cluster = await HostCluster.start(3);
 		await cluster.balsa("put", "colour", "blue");
 		await until(({ out }) => new Set(out.match(/ \w{8}$/gm)).size === 1);
 	});
-	after(() => cluster.stop());
 
 	const memberOf = (id: number) => cluster.members.get(id)?.running ?? assert.fail();
 	function until(holds: (outcome: Outcome) => boolean, cause: () => unknown = () => {}): Promise<Outcome> {

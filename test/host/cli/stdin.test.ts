@@ -1,11 +1,9 @@
 /** A value that is left out comes from stdin, but only if there is one. */
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
-import { join } from "node:path";
 import { CLUSTER_ID, UdpCluster } from "../../platform/node/udp-cluster.ts";
 import { runCommand } from "./in-process.ts";
-
-const COMMAND = join(import.meta.dirname, "../../../host/cli/balsa.mjs");
+import { COMMAND } from "./processes.ts";
 
 describe("a command without its value", () => {
 	let udp: UdpCluster;

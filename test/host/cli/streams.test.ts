@@ -4,7 +4,7 @@ import { copyFileSync, existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { flashPath } from "../../../platform/node/member/member.ts";
 import { useQuickTime } from "../../quick-time.ts";
-import { CLUSTER_ID, HostCluster } from "./host-cluster.ts";
+import { HostCluster, SECRET } from "./host-cluster.ts";
 import { balsa } from "./processes.ts";
 
 const KEY = Buffer.from("a5".repeat(32));
@@ -12,24 +12,17 @@ const KEY = Buffer.from("a5".repeat(32));
 describe("the file -", () => {
 	useQuickTime();
 	const home = process.cwd();
-	let cluster: HostCluster;
-	const at = () => ["--cluster", `1=${cluster.address(1)}`, "--cluster-id", CLUSTER_ID];
+	const cluster = HostCluster.ofSuite(1, 0, undefined, [SECRET]);
 
-	before(async () => {
-		cluster = await HostCluster.start(1, 0, undefined, [{ id: 1, bytes: new Uint8Array(32).fill(0xa5) }]);
-		process.chdir(cluster.folder);
-	});
+	before(() => process.chdir(cluster.folder));
 	afterEach(() => assert.equal(existsSync(join(cluster.folder, "-")), false));
-	after(() => {
-		process.chdir(home);
-		cluster.stop();
-	});
+	after(() => process.chdir(home));
 
 	it("takes the cluster's key from a pipe, and gives a client's key to one", async () => {
 		for (const order of ["add", "rotate"]) {
-			const { error, out } = await balsa(["user", order, "door", "-", ...at(), "--secret-file", "-"], KEY);
+			const { error, out } = await balsa(["user", order, "door", "-", ...cluster.flags(), "--secret-file", "-"], KEY);
 			assert.match(out, /^1 user 1 [0-9a-f]{64}\n$/, error);
-			const got = await balsa(["get", "nothing", ...at(), "--secret-file", "-"], Buffer.from(out));
+			const got = await balsa(["get", "nothing", ...cluster.flags(), "--secret-file", "-"], Buffer.from(out));
 			assert.match(got.error, /KEY_NOT_FOUND/);
 		}
 	});

@@ -26,10 +26,7 @@ describe("balsa trace", () => {
 		served = await ServedCluster.start();
 		client = await served.cluster.client();
 	});
-	after(() => {
-		client.destroy();
-		return served.stop();
-	});
+	after(() => served.stop());
 
 	it("finds a write among others, by its key and by the id that its client knows", async () => {
 		const [, { member, requestId, revision }] = await Promise.all(["a", "b", "c"].map((key) => client.put(key, "1")));

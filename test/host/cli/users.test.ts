@@ -5,23 +5,22 @@ import { join } from "node:path";
 import { commandsIn } from "../../docs/commands.ts";
 import { useQuickTime } from "../../quick-time.ts";
 import { HostCluster } from "./host-cluster.ts";
-import { type Outcome, runCommand } from "./in-process.ts";
+import { runCommand } from "./in-process.ts";
 
 describe("keys beside the records of users", () => {
 	useQuickTime();
-	let cluster: HostCluster;
+	const cluster = HostCluster.ofSuite(1);
 	const file = (name: string) => join(cluster.folder, name);
-	const run = (line: string): Promise<Outcome> =>
-		cluster.balsa(...line.split(" ").map((word) => word.replace("''", "")), "--secret-file", file("key"));
-	const done = async (line: string): Promise<string> => {
-		const { code, error, out } = await run(line);
-		assert.equal(code, 0, error);
-		return out;
-	};
+	const wordsOf = (line: string) => [
+		...line.split(" ").map((word) => word.replace("''", "")),
+		"--secret-file",
+		file("key"),
+	];
+	const run = (line: string) => cluster.balsa(...wordsOf(line));
+	const done = (line: string) => cluster.done(...wordsOf(line));
 
 	before(async () => {
 		// Only a cluster without a key takes a value under a reserved key.
-		cluster = await HostCluster.start(1);
 		assert.equal((await cluster.balsa("put", "--hex", "0075abcd", "beef")).code, 0);
 		cluster.crash(1);
 		writeFileSync(file("key"), "a5".repeat(32));
@@ -29,7 +28,6 @@ describe("keys beside the records of users", () => {
 		await cluster.boot(1);
 		await done(`user add door ${file("door.key")}`);
 	});
-	after(() => cluster.stop());
 
 	it("are deleted all at once, whatever their bytes, and the users stay", async () => {
 		writeFileSync(file("txn"), '\nget --prefix ""\ndel --prefix ""\n');

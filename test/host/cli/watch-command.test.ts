@@ -4,20 +4,16 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
-import { fileURLToPath } from "node:url";
 import { main } from "../../../host/cli/main.ts";
 import { useQuickTime } from "../../quick-time.ts";
-import { CLUSTER_ID, HostCluster } from "./host-cluster.ts";
+import { HostCluster } from "./host-cluster.ts";
+import { COMMAND } from "./processes.ts";
 
-const COMMAND = fileURLToPath(new URL("../../../host/cli/balsa.mjs", import.meta.url));
 /** Reports each printed line on stderr, so that a writer need not outrun the watch on a busy machine. */
 const REPORTING = `data:text/javascript,const { stdout } = process, write = stdout.write.bind(stdout);
 	stdout.write = (...given) => (console.error(), write(...given));`;
 
-function watchWords(cluster: HostCluster, words: string[]): string[] {
-	const addresses = [1, 2, 3].map((id) => `${id}=${cluster.address(id)}`).join(",");
-	return ["watch", ...words, "--cluster", addresses, "--cluster-id", CLUSTER_ID];
-}
+const watchWords = (cluster: HostCluster, words: string[]) => ["watch", ...words, ...cluster.flags()];
 
 class Watching {
 	out = "";
@@ -47,13 +43,7 @@ class Watching {
 
 describe("balsa watch", () => {
 	useQuickTime();
-	let cluster: HostCluster;
-
-	before(async () => {
-		cluster = await HostCluster.start(3);
-	});
-
-	after(() => cluster.stop());
+	const cluster = HostCluster.ofSuite(3);
 
 	it("prints the changes from now on until Ctrl-C, which is no failure", async () => {
 		await cluster.balsa("put", "colour", "red");
@@ -126,7 +116,6 @@ describe("balsa watch", () => {
 			const [out, [code]] = await Promise.all([text(child.stdout), once(child, "exit")]);
 			assert.deepEqual([code, out.match(/\tput\tbusy\t/g)?.length], [0, 300]);
 		} finally {
-			client.destroy();
 			child.kill("SIGKILL");
 		}
 	});

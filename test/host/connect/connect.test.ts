@@ -5,22 +5,17 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { add, update } from "../../../application/recipes/all.ts";
 import { ClusterError, type ConnectOptions, connect, Lock, type RemoteCluster } from "../../../host/exports/client.ts";
-import { secretText } from "../../../platform/node/files/secret-file.ts";
 import { useQuickTime } from "../../quick-time.ts";
-import { CLUSTER_ID, HostCluster } from "../cli/host-cluster.ts";
+import { CLUSTER_ID, HostCluster, SECRET } from "../cli/host-cluster.ts";
 import { withVariables } from "./variables.ts";
 
 let members: HostCluster;
 let warnings: string[];
 const opened: RemoteCluster[] = [];
 
-function addresses(): string {
-	return members.ports.map((_, at) => `${at + 1}=${members.address(at + 1)}`).join();
-}
-
 async function open(options: ConnectOptions = {}): Promise<RemoteCluster> {
 	const warn = (line: string) => warnings.push(line);
-	const cluster = await connect({ members: addresses(), clusterId: CLUSTER_ID, warn, ...options });
+	const cluster = await connect({ members: members.addresses(), clusterId: CLUSTER_ID, warn, ...options });
 	opened.push(cluster);
 	return cluster;
 }
@@ -186,7 +181,7 @@ describe("connect", () => {
 		await assert.rejects(open({ keyFile: join(members.folder, "none") }), { code: "NO_KEY" });
 		await withVariables({ BALSA_STATE: join(members.folder, "none") }, async () => {
 			await assert.rejects(connect(), { code: "NO_CLUSTER", message: /the option members.*source cluster\.env/ });
-			await assert.rejects(connect({ members: addresses() }), /the option clusterId/);
+			await assert.rejects(connect({ members: members.addresses() }), /the option clusterId/);
 		});
 		const silent = { code: "UNREACHABLE", stack: /127\.0\.0\.1:\d+.* within 300 ms\. Check .*the cluster id/ };
 		await assert.rejects(open({ clusterId: "00000000000000aa", timeoutMs: 300 }), silent);
@@ -194,8 +189,7 @@ describe("connect", () => {
 
 	it("finds the cluster in the variables of the command, or else in the state file of `balsa start`", async () => {
 		const BALSA_STATE = join(members.folder, "state.json");
-		const records = members.ports.map((port, at) => ({ id: at + 1, address: "127.0.0.1", port }));
-		const state = { clusterHigh: 0x0ba15a00, clusterLow: 0x11223344, pid: process.pid, members: records };
+		const state = { ...members.target, pid: process.pid };
 		const works = async () => (await connect()).close();
 		await withVariables({ BALSA_STATE, BALSA_CLUSTER: members.address(2), BALSA_CLUSTER_ID: `${CLUSTER_ID}\r` }, works);
 		writeFileSync(BALSA_STATE, JSON.stringify(state));
@@ -208,13 +202,8 @@ describe("connect, when members die", () => {
 	useQuickTime();
 	use(() => HostCluster.start(3));
 
-	async function leader(): Promise<number> {
-		const client = await members.client();
-		return (await client.members().finally(() => client.destroy())).leader;
-	}
-
 	it("goes on after the death of the leader, which is the only member that it was given", async () => {
-		const id = await leader();
+		const { leader: id } = await (await members.client()).members();
 		const cluster = await open({ members: `${id}=${members.address(id)}`, timeoutMs: 30_000 });
 		const [seen, log]: string[][] = [[], []];
 		cluster.watch("", (_, value) => seen.push(`${value}`));
@@ -266,22 +255,19 @@ describe("connect, when members die", () => {
 
 describe("connect, to a cluster with a key", () => {
 	useQuickTime();
-	const secret = { id: 1, bytes: new Uint8Array(32).fill(0xa5) };
 	const file = (name: string) => join(members.folder, name);
-	use(() => HostCluster.start(1, 0, undefined, [secret]));
-	before(() => writeFileSync(file("cluster.key"), secretText(secret)));
+	use(() => HostCluster.start(1, 0, undefined, [SECRET]));
 
 	it("needs the key, from its option or its variable", async () => {
 		await assert.rejects(open({ timeoutMs: 300 }), { code: "UNREACHABLE", message: /give the option keyFile/ });
-		await (await open({ keyFile: file("cluster.key") })).put("a", "1");
-		const cluster = await withVariables({ BALSA_SECRET_FILE: file("cluster.key") }, open);
+		await (await open({ keyFile: members.keyFile })).put("a", "1");
+		const cluster = await withVariables({ BALSA_SECRET_FILE: members.keyFile }, open);
 		assert.equal(await cluster.read("a"), "1");
 	});
 
 	it("works with a client key within its prefix, and reports what the key may not do", async () => {
-		const rights = ["--rights", "read,write", "--prefix", "door/", "--secret-file", file("cluster.key")];
-		const { code, error } = await members.balsa("user", "add", "door", file("door.key"), ...rights);
-		assert.equal(code, 0, error);
+		const rights = ["--rights", "read,write", "--prefix", "door/", "--secret-file", members.keyFile];
+		await members.done("user", "add", "door", file("door.key"), ...rights);
 		const cluster = await open({ keyFile: file("door.key"), prefix: "door/" });
 		const [seen, log]: string[][] = [[], []];
 		cluster.watch("door/count", (_, value) => seen.push(`${value}`));

@@ -4,9 +4,8 @@ import { mock } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { add, Queue, share, timeOfDay } from "../../../application/recipes/all.ts";
 import { Scout } from "../../../core/client/scout.ts";
-import { PROFILE_A } from "../../../core/limits.ts";
 import { connect, Lock, type RemoteCluster } from "../../../host/exports/client.ts";
-import { PROFILES } from "../../../platform/node/member/profile.ts";
+import { profileNamed } from "../../../platform/node/member/profile.ts";
 import { runEverywhere } from "../../application/everywhere.ts";
 import { useQuickTime } from "../../quick-time.ts";
 import { CLUSTER_ID, HostCluster } from "../cli/host-cluster.ts";
@@ -20,11 +19,7 @@ describe("the Cluster of connect()", () => {
 	const open = () => connect({ members: members.address(1), clusterId: CLUSTER_ID, warn: (line) => lines.push(line) });
 
 	beforeEach(async () => {
-		members = await HostCluster.start(
-			1,
-			0,
-			PROFILES.filter(({ limits }) => limits === PROFILE_A),
-		);
+		members = await HostCluster.start(1, 0, [profileNamed("A")]);
 		lines = [];
 		[own, other] = [await open(), await open()];
 	});

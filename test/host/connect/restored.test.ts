@@ -33,15 +33,13 @@ describe("a computer in a restored cluster", () => {
 			leases: [],
 		};
 		members = await HostCluster.restore(scratch.write("old.balsa", backupText(backup)), 1, "--no-key");
-		const { clusterHigh, clusterLow } = members.members.get(1)?.running.journal ?? assert.fail();
-		const target = { clusterHigh, clusterLow, members: [] };
+		const target = { ...members.target, members: [] };
 		client = await members.client();
 		own = await connect({ members: members.address(1), clusterId: clusterIdText(target) });
 		overview = new Overview(client, target, "", WAIT_MS, []);
 	});
 	afterEach(async () => {
 		await own.close();
-		client.destroy();
 		members.stop();
 	});
 

@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { HIGHEST_LEVEL } from "../../../core/level.ts";
 import { BoundedLog } from "../../../host/emulator/bounded-log.ts";
@@ -8,16 +7,13 @@ import { ensureFlash, FLASH_FILE_BYTES, writeEraseTime, writeSeed } from "../../
 import { ensureIdentity } from "../../../host/emulator/identity.ts";
 import { readState, statePath } from "../../../host/emulator/state.ts";
 import { PARTITION_BYTES } from "../../../platform/node/drivers/flash.ts";
+import { Scratch } from "../../stored/golden.ts";
 
 describe("cluster: files", () => {
-	let folder: string;
-	beforeEach(() => {
-		folder = mkdtempSync(join(tmpdir(), "bf-"));
-	});
-	afterEach(() => rmSync(folder, { recursive: true, force: true }));
+	const scratch = new Scratch();
 
 	it("creates a flash file of exactly 16 MiB, with its content at the start and the rest of the partition blank", () => {
-		const path = join(folder, "1.flash");
+		const path = scratch.path("1.flash");
 		ensureFlash(path, () => new Uint8Array([1, 2, 3]));
 		const bytes = readFileSync(path);
 		assert.equal(bytes.length, FLASH_FILE_BYTES);
@@ -28,14 +24,14 @@ describe("cluster: files", () => {
 	});
 
 	it("never overwrites an existing flash", () => {
-		const path = join(folder, "1.flash");
+		const path = scratch.path("1.flash");
 		ensureFlash(path, () => new Uint8Array([1]));
 		ensureFlash(path, () => assert.fail("formatted twice"));
 		assert.equal(readFileSync(path)[0], 1);
 	});
 
 	it("refuses a file of another size, and leaves no file behind if formatting fails", () => {
-		const path = join(folder, "1.flash");
+		const path = scratch.path("1.flash");
 		const failing = () => {
 			throw new Error("no");
 		};
@@ -46,7 +42,7 @@ describe("cluster: files", () => {
 	});
 
 	it("writes only the seed and the erase time into the board's words", () => {
-		const path = join(folder, "1.flash");
+		const path = scratch.path("1.flash");
 		ensureFlash(path, () => new Uint8Array(0));
 		const before = readFileSync(path);
 		writeEraseTime(path, 400);
@@ -60,23 +56,23 @@ describe("cluster: files", () => {
 	});
 
 	it("gives a new cluster the highest level, and leaves an older one the level of its first members", () => {
-		const first = ensureIdentity(folder, [1]);
+		const first = ensureIdentity(scratch.folder, [1]);
 		assert.equal(first.level, HIGHEST_LEVEL);
-		writeFileSync(join(folder, "identity.json"), JSON.stringify({ ...first, level: 3 }));
-		assert.equal(ensureIdentity(folder, [1]).level, 3);
+		writeFileSync(scratch.path("identity.json"), JSON.stringify({ ...first, level: 3 }));
+		assert.equal(ensureIdentity(scratch.folder, [1]).level, 3);
 	});
 
 	it("keeps the identity of a folder, and refuses the folder for other members", () => {
-		const first = ensureIdentity(folder, [1, 2, 3]);
+		const first = ensureIdentity(scratch.folder, [1, 2, 3]);
 		assert.ok(first.clusterHigh >= 0 && first.clusterHigh <= 0xffffffff && Number.isInteger(first.clusterLow));
-		assert.deepEqual(ensureIdentity(folder, [1, 2, 3]), first);
-		assert.throws(() => ensureIdentity(folder, [1, 2]), { code: "OTHER_CLUSTER" });
-		writeFileSync(join(folder, "identity.json"), "{");
-		assert.throws(() => ensureIdentity(folder, [1, 2, 3]), { code: "BAD_IDENTITY" });
+		assert.deepEqual(ensureIdentity(scratch.folder, [1, 2, 3]), first);
+		assert.throws(() => ensureIdentity(scratch.folder, [1, 2]), { code: "OTHER_CLUSTER" });
+		scratch.write("identity.json", "{");
+		assert.throws(() => ensureIdentity(scratch.folder, [1, 2, 3]), { code: "BAD_IDENTITY" });
 	});
 
 	it("keeps a log file within its size limit, with the newest lines last", () => {
-		const log = new BoundedLog(join(folder, "log"), 1000);
+		const log = new BoundedLog(scratch.path("log"), 1000);
 		for (let i = 0; i < 500; i += 1) log.write(Buffer.from(`line ${i}\n`));
 		log.write(Buffer.alloc(5000, "x"));
 		log.write(Buffer.from("the end\n"));
@@ -86,15 +82,15 @@ describe("cluster: files", () => {
 	});
 
 	it("continues without a log file if the disk accepts none", () => {
-		const log = new BoundedLog(join(folder, "gone", "log"), 1000);
+		const log = new BoundedLog(join(scratch.folder, "gone", "log"), 1000);
 		log.write(Buffer.from("lost\n"));
-		mkdirSync(join(folder, "gone"));
+		mkdirSync(scratch.path("gone"));
 		log.write(Buffer.from("kept\n"));
 		assert.equal(readFileSync(log.path, "utf8"), "kept\n");
 	});
 
 	it("ignores an incomplete state file", () => {
-		writeFileSync(statePath(folder), '{"clusterHigh": 1');
-		assert.equal(readState(folder), undefined);
+		writeFileSync(statePath(scratch.folder), '{"clusterHigh": 1');
+		assert.equal(readState(scratch.folder), undefined);
 	});
 });

@@ -13,6 +13,11 @@ export async function until(what: string, holds: () => boolean | Promise<boolean
 	}
 }
 
+/** The same, for a condition whose source says enough. */
+export function eventually(holds: () => unknown): Promise<void> {
+	return until(`${holds}`, async () => Boolean(await holds()));
+}
+
 /** @returns the state letter of proc(5), or undefined if there is no such process */
 export function processState(pid: number): string | undefined {
 	if (!existsSync("/proc/self"))

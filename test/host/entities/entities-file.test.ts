@@ -1,21 +1,17 @@
 import assert from "node:assert/strict";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { readEntities } from "../../../host/entities/entities-file.ts";
+import { temporaryFolder } from "../../folders.ts";
 
 const CLEAN = '{\n"a": { "type": "sensor", "name": "Küche €", "unit": "°C" }\n}';
 const ENTITY = { key: "a", type: "sensor", name: "Küche €", unit: "°C" };
 
 function read(content: string | Buffer, prefix = "a") {
-	const folder = mkdtempSync(join(tmpdir(), "balsa-"));
+	using folder = temporaryFolder();
 	let warning = "";
-	try {
-		writeFileSync(join(folder, "file"), content);
-		return { entities: readEntities(join(folder, "file"), prefix, (text) => (warning += text)), warning };
-	} finally {
-		rmSync(folder, { recursive: true });
-	}
+	writeFileSync(join(folder.path, "file"), content);
+	return { entities: readEntities(join(folder.path, "file"), prefix, (text) => (warning += text)), warning };
 }
 
 describe("an entities file", () => {

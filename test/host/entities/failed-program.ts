@@ -1,20 +1,14 @@
 import { encodeReport } from "../../../core/text/problem-report.ts";
 import { type Finding, RECORD_BYTES_MAX } from "../../../core/wire/problems.ts";
-import { BalsaMember } from "../../../platform/node/member/member.ts";
+import { BalsaMember, type MemberOptions } from "../../../platform/node/member/member.ts";
 import type { HostCluster } from "../cli/host-cluster.ts";
 
 /** Restarts a member. @returns a function that makes it report a failed program, as its supervisor would */
 export async function withProgram(cluster: HostCluster, id: number): Promise<(kind?: number, error?: string) => void> {
 	const program = {};
-	const peers = [{ id, address: "127.0.0.1", port: cluster.port(id) }];
 	cluster.crash(id);
-	const member = await BalsaMember.open({
-		id,
-		peers,
-		data: cluster.folder,
-		guest: { program, share: (network) => network, turn() {} },
-	});
-	cluster.members.set(id, member);
+	const guest: MemberOptions["guest"] = { program, share: (network) => network, turn() {} };
+	cluster.members.set(id, await BalsaMember.open({ id, peers: [cluster.endpoint(id)], data: cluster.folder, guest }));
 	return (kind, error) => Object.assign(program, { failure: kind && { kind, error, atMs: 0 } });
 }
 

@@ -3,37 +3,25 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { ROOT } from "../../../host/paths.ts";
 import { EtcdClient } from "../../../scripts/harness/etcd-client.ts";
 import { useQuickTime } from "../../quick-time.ts";
-import { CLUSTER_ID, HostCluster } from "../cli/host-cluster.ts";
+import { CLUSTER_ID, HostCluster, SECRET } from "../cli/host-cluster.ts";
 import { runCommand } from "../cli/in-process.ts";
+import { COMMAND } from "../cli/processes.ts";
 
 describe("balsa gateway", () => {
 	useQuickTime();
-	let cluster: HostCluster;
+	const cluster = HostCluster.ofSuite(1, 0, undefined, [SECRET]);
 	let child: ChildProcess | undefined;
 	let output = "";
 	const file = (name: string) => join(cluster.folder, name);
 
-	before(async () => {
-		cluster = await HostCluster.start(1, 0, undefined, [{ id: 1, bytes: new Uint8Array(32).fill(0xa5) }]);
-		writeFileSync(file("cluster.key"), "a5".repeat(32));
-	});
 	afterEach(() => child?.kill("SIGKILL"));
-	after(() => cluster.stop());
 
 	/** Starts a gateway. @returns its port */
 	async function start(key: string, ...words: string[]): Promise<number> {
-		const target = ["--cluster", cluster.address(1), "--cluster-id", CLUSTER_ID, "--secret-file", file(key)];
-		child = spawn("node", [
-			join(ROOT, "host/cli/balsa.mjs"),
-			"gateway",
-			...target,
-			"--listen-metrics",
-			"127.0.0.1:0",
-			...words,
-		]);
+		const target = ["--cluster", cluster.address(1), "--cluster-id", CLUSTER_ID, "--secret-file", key];
+		child = spawn("node", [COMMAND, "gateway", ...target, "--listen-metrics", "127.0.0.1:0", ...words]);
 		output = "";
 		for (;;) {
 			const [data] = await Promise.race([
@@ -48,7 +36,7 @@ describe("balsa gateway", () => {
 	}
 
 	it("serves etcd's API until SIGTERM, and names the cluster in each answer", async () => {
-		const client = new EtcdClient(`127.0.0.1:${await start("cluster.key", "--listen", "127.0.0.1:0")}`);
+		const client = new EtcdClient(`127.0.0.1:${await start(cluster.keyFile, "--listen", "127.0.0.1:0")}`);
 		assert.match(output, /^Everyone who reaches the gateway has all rights of the cluster's key\./m);
 		try {
 			await client.call("KV.Put", { key: Buffer.from("a"), value: Buffer.from("1") });
@@ -68,8 +56,8 @@ describe("balsa gateway", () => {
 
 	it("serves with a client's key, as ops/ has it, and hands out only that key's rights", async () => {
 		const add = ["user", "add", "gateway", file("gateway.key"), "--rights", "read,write"];
-		assert.equal((await cluster.balsa(...add, "--secret-file", file("cluster.key"))).code, 0);
-		const client = new EtcdClient(`127.0.0.1:${await start("gateway.key", "--listen", "127.0.0.1:0")}`);
+		assert.equal((await cluster.balsa(...add, "--secret-file", cluster.keyFile)).code, 0);
+		const client = new EtcdClient(`127.0.0.1:${await start(file("gateway.key"), "--listen", "127.0.0.1:0")}`);
 		assert.match(output, /^Everyone who reaches the gateway has the rights of the client's key in .*gateway\.key/m);
 		try {
 			const { ID } = await client.call<{ ID: number }>("Lease.LeaseGrant", { TTL: 60 });
@@ -88,7 +76,7 @@ describe("balsa gateway", () => {
 		writeFileSync(file("client.key"), `1 user 7 ${"5a".repeat(32)}`);
 		// The missing --cluster ends a gateway that may start, so none listens.
 		const at = (listen: string) => ["gateway", "--cluster-id", CLUSTER_ID, "--listen", listen];
-		const all = ["--secret-file", file("cluster.key")];
+		const all = ["--secret-file", cluster.keyFile];
 		const tls = [...all, "--cert-file", "cert.pem", "--key-file", "key.pem"];
 		for (const listen of ["0.0.0.0:2379", "[::]:2379", "0:2379"])
 			for (const words of [[], all, tls])
@@ -106,15 +94,15 @@ describe("balsa gateway", () => {
 	});
 
 	it("says what to do if the port is taken", async () => {
-		const port = await start("cluster.key", "--listen", "127.0.0.1:0");
+		const port = await start(cluster.keyFile, "--listen", "127.0.0.1:0");
 		const first = child;
-		await assert.rejects(start("cluster.key", "--listen", `127.0.0.1:${port}`), /NO_GATEWAY: .*--listen/);
+		await assert.rejects(start(cluster.keyFile, "--listen", `127.0.0.1:${port}`), /NO_GATEWAY: .*--listen/);
 		first?.kill("SIGKILL");
 	});
 
 	it("gives the alerts their metrics without a leader, also with a client's key and after a start in the outage", async () => {
 		cluster.crash(1);
-		await start("gateway.key", "--listen", "127.0.0.1:0");
+		await start(file("gateway.key"), "--listen", "127.0.0.1:0");
 		const pages = `http://127.0.0.1:${/health at port (\d+)/.exec(output)?.[1]}`;
 		assert.match(await (await fetch(`${pages}/metrics`)).text(), /^balsa_up\{.*\} 0$/m);
 	});

@@ -13,22 +13,18 @@ const OPERATIONS_MAX = 16;
 
 describe("the gateway", () => {
 	useQuickTime();
-	let cluster: HostCluster;
+	// The history of profile L holds a thousand events.
+	const cluster = HostCluster.ofSuite(1, 0, [PROFILES[1]]);
 	let gateway: Gateway;
 	let client: EtcdClient;
 
 	before(async () => {
-		// The history of profile L holds a thousand events.
-		cluster = await HostCluster.start(1, 0, [PROFILES[1]]);
-		const members = [{ id: 1, address: "127.0.0.1", port: cluster.port(1) }];
-		const target = { clusterHigh: 0x0ba15a00, clusterLow: 0x11223344, members };
-		gateway = await Gateway.open({ cluster: target, listen: "127.0.0.1:0" });
+		gateway = await Gateway.open({ cluster: cluster.target, listen: "127.0.0.1:0" });
 		client = new EtcdClient(`127.0.0.1:${gateway.port}`);
 	});
 	after(async () => {
 		client.close();
 		await gateway.close();
-		cluster.stop();
 	});
 
 	it("sends a thousand deletions of one revision in parts, if the client wants that", async () => {

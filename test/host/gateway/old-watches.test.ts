@@ -18,11 +18,7 @@ describeEtcdctl("a watch from before the history", () => {
 	let client: WatchClient;
 
 	async function open(listen = "127.0.0.1:0"): Promise<void> {
-		const { clusterHigh, clusterLow } = cluster.members.get(1)?.running.journal ?? assert.fail();
-		gateway = await Gateway.open({
-			cluster: { clusterHigh, clusterLow, members: native.connection.endpoints },
-			listen,
-		});
+		gateway = await Gateway.open({ cluster: cluster.target, listen });
 		client = new WatchClient(gateway.port);
 	}
 
@@ -40,7 +36,6 @@ describeEtcdctl("a watch from before the history", () => {
 
 	async function stop(): Promise<void> {
 		await close();
-		native.destroy();
 		cluster.stop();
 	}
 

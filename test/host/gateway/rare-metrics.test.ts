@@ -27,10 +27,7 @@ describe("the gateway's metrics", () => {
 		await served.stop();
 	});
 
-	async function balsa(line: string): Promise<void> {
-		const { code, error } = await served.cluster.balsa(...line.split(" "));
-		assert.equal(code, 0, error);
-	}
+	const balsa = (line: string) => served.cluster.done(...line.split(" "));
 
 	/** Expects that no node has the metric above 0 before the cause, and that one has it after. */
 	async function provoke(name: string, cause: () => unknown, everyMs = 100): Promise<void> {

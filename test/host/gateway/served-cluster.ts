@@ -1,7 +1,7 @@
 /** Three members in this process, and a gateway in front of them. */
 
 import { Gateway, type GatewayOptions } from "../../../host/gateway/gateway.ts";
-import { BalsaClient, type ClientOptions } from "../../../platform/node/client/client.ts";
+import { BalsaClient } from "../../../platform/node/client/client.ts";
 import { HostCluster } from "../cli/host-cluster.ts";
 
 export class ServedCluster {
@@ -20,22 +20,21 @@ export class ServedCluster {
 
 	/** Opens one more gateway. */
 	async open(options: Partial<GatewayOptions> = {}): Promise<Gateway> {
-		const gateway = await Gateway.open({ cluster: this.target, listen: "127.0.0.1:0", ...options });
+		const gateway = await Gateway.open({ cluster: this.cluster.target, listen: "127.0.0.1:0", ...options });
 		this.#gateways.push(gateway);
 		return gateway;
 	}
 
 	/** @returns the id of the leader */
 	async leader(): Promise<number> {
-		const client = await BalsaClient.open(this.target);
+		const client = await BalsaClient.open(this.cluster.target);
 		const { leader } = await client.get("any");
 		client.destroy();
 		return leader;
 	}
 
-	get target(): ClientOptions {
-		const members = [1, 2, 3].map((id) => ({ id, address: "127.0.0.1", port: this.cluster.port(id) }));
-		return { clusterHigh: 0x0ba15a00, clusterLow: 0x11223344, members };
+	[Symbol.asyncDispose](): Promise<void> {
+		return this.stop();
 	}
 
 	async stop(): Promise<void> {

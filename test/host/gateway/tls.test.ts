@@ -1,8 +1,7 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { suiteFolder } from "../../folders.ts";
 import { useQuickTime } from "../../quick-time.ts";
 import { describeEtcdctl, etcdctl } from "./etcdctl.ts";
 import { curl } from "./http.ts";
@@ -11,7 +10,7 @@ import { ServedCluster } from "./served-cluster.ts";
 describeEtcdctl("etcdctl and curl over TLS", () => {
 	useQuickTime();
 	let served: ServedCluster;
-	let folder: string;
+	const folder = suiteFolder();
 	const file = (name: string) => join(folder, name);
 
 	/** Makes a key, and a certificate that `ca` has signed. Without `ca` it signs itself. */
@@ -25,16 +24,12 @@ describeEtcdctl("etcdctl and curl over TLS", () => {
 	}
 
 	before(async () => {
-		folder = mkdtempSync(join(tmpdir(), "balsa-tls-"));
 		certify("authority");
 		certify("stranger");
 		for (const name of ["gateway", "client"]) certify(name, "authority");
 		served = await ServedCluster.start();
 	});
-	after(async () => {
-		await served.stop();
-		rmSync(folder, { recursive: true });
-	});
+	after(() => served.stop());
 
 	const ask = (port: number, ...words: string[]) => etcdctl(`https://127.0.0.1:${port}`, words);
 	/** Without trust, etcdctl tries again until its time is over. */

@@ -32,8 +32,7 @@ let other: BalsaClient;
 
 async function start(): Promise<void> {
 	cluster = await HostCluster.start(1);
-	const members = [{ id: 1, address: "127.0.0.1", port: cluster.port(1) }];
-	backend = await Backend.open({ clusterHigh: 0x0ba15a00, clusterLow: 0x11223344, members });
+	backend = await Backend.open(cluster.target);
 	other = await cluster.client();
 	await other.put("first", "", PATIENT_MS);
 }
@@ -243,7 +242,6 @@ describe("at the gateway,", () => {
 	useQuickTime();
 	before(start);
 	after(async () => {
-		other.destroy();
 		await backend.close();
 		cluster.stop();
 	});

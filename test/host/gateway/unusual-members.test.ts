@@ -1,6 +1,5 @@
 /** What `balsa status`, the health of the MQTT bridge and the gateway's monitoring say of witnesses and new nodes. */
 import assert from "node:assert/strict";
-import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Health } from "../../../host/entities/health.ts";
 import { Gateway } from "../../../host/gateway/gateway.ts";
@@ -8,7 +7,7 @@ import { BalsaClient, type ClientOptions } from "../../../platform/node/client/c
 import { parseClusterId } from "../../../platform/node/drivers/cluster-id.ts";
 import { readClientFile } from "../../../platform/node/files/secret-file.ts";
 import { useQuickTime } from "../../quick-time.ts";
-import { CLUSTER_ID, HostCluster } from "../cli/host-cluster.ts";
+import { CLUSTER_ID, HostCluster, SECRET } from "../cli/host-cluster.ts";
 import { until } from "../emulator/wait.ts";
 
 describe("the monitoring of", () => {
@@ -55,15 +54,10 @@ describe("the monitoring of", () => {
 	const thrice = (...names: string[]) => [names, names, names];
 
 	it("a witness tells its life from its death, with a client key", async () => {
-		const secret = { id: 1, bytes: new Uint8Array(32).fill(0xa5) };
-		cluster = await HostCluster.start(2, 1, undefined, [secret]);
-		await cluster.settle(secret);
-		const [clusterKey, clientKey] = ["cluster.key", "client.key"].map((name) => join(cluster.folder, name));
-		writeFileSync(clusterKey, "a5".repeat(32));
-		const administer = async (...words: string[]) => {
-			const { code, error } = await cluster.balsa(...words, "--secret-file", clusterKey);
-			assert.equal(code, 0, error);
-		};
+		cluster = await HostCluster.start(2, 1, undefined, [SECRET]);
+		await cluster.settle(SECRET);
+		const [clusterKey, clientKey] = [cluster.keyFile, join(cluster.folder, "client.key")];
+		const administer = (...words: string[]) => cluster.done(...words, "--secret-file", clusterKey);
 		await cluster.join(3, 1, "--witness", "--secret-file", clusterKey);
 		await administer("member", "add", "3", "--address", cluster.address(3));
 		await administer("user", "add", "monitor", clientKey, "--rights", "read");

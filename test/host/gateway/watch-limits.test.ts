@@ -1,6 +1,5 @@
 /** Watches at one member with a key: when its places are taken, and with the rights of a client. */
 import assert from "node:assert/strict";
-import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { OPERATION_WATCH } from "../../../core/wire/client-messages.ts";
@@ -10,7 +9,7 @@ import { BalsaClient, type ClientOptions } from "../../../platform/node/client/c
 import { Connection } from "../../../platform/node/client/connection.ts";
 import { readClientFile } from "../../../platform/node/files/secret-file.ts";
 import { useQuickTime } from "../../quick-time.ts";
-import { CLUSTER_ID, HostCluster } from "../cli/host-cluster.ts";
+import { HostCluster, SECRET } from "../cli/host-cluster.ts";
 import { placesAt } from "./many-watches.ts";
 import { keysNamed, WatchClient } from "./watch-client.ts";
 
@@ -19,26 +18,18 @@ const MINUTE_MS = 60_000;
 
 describe("watches at a member with a key", () => {
 	useQuickTime();
-	const key = { id: 1, bytes: new Uint8Array(32).fill(0xa5) };
-	let cluster: HostCluster;
+	const cluster = HostCluster.ofSuite(1, 0, undefined, [SECRET]);
 	let target: ClientOptions;
 	let native: BalsaClient;
 	const file = (name: string) => join(cluster.folder, name);
 	const ends: (() => unknown)[] = [];
 
 	before(async () => {
-		cluster = await HostCluster.start(1, 0, undefined, [key]);
-		writeFileSync(file("cluster.key"), "a5".repeat(32));
-		const members = [{ id: 1, address: "127.0.0.1", port: cluster.port(1) }];
-		target = { clusterHigh: 0x0ba15a00, clusterLow: 0x11223344, members, key };
-		native = await BalsaClient.open(target);
+		target = { ...cluster.target, key: SECRET };
+		native = await cluster.client(SECRET);
 	});
 	afterEach(async () => {
 		for (const end of ends.splice(0).reverse()) await end();
-	});
-	after(() => {
-		native.destroy();
-		cluster.stop();
 	});
 
 	const put = async (name: string) => `${name}@${(await native.put(name, "x")).revision}`;
@@ -74,14 +65,7 @@ describe("watches at a member with a key", () => {
 		const next = client.watch("full", undefined, { revision: (await native.get("full")).revision + 1 }).next();
 		let printed = "";
 		const print = (text: string) => void (printed += text);
-		const words = [
-			"--cluster",
-			`1=${cluster.address(1)}`,
-			"--cluster-id",
-			CLUSTER_ID,
-			"--secret-file",
-			file("cluster.key"),
-		];
+		const words = [...cluster.flags(), "--secret-file", cluster.keyFile];
 		const command = main(["watch", "full", ...words], { out: print, error: print });
 		const watches = await throughGateway(target);
 		const id = await watches.watch("full");
@@ -98,7 +82,7 @@ describe("watches at a member with a key", () => {
 	});
 
 	it("reach all keys of a gateway's prefix, and no others", async () => {
-		const rights = ["--rights", "read", "--prefix", "door/", "--secret-file", file("cluster.key")];
+		const rights = ["--rights", "read", "--prefix", "door/", "--secret-file", cluster.keyFile];
 		await cluster.balsa("user", "add", "door", file("door.key"), ...rights);
 		const client = await throughGateway({ ...target, key: readClientFile(file("door.key")) });
 		const refusal = async (name: string) => (await client.ask({ create_request: keysNamed(name) })).cancel_reason;

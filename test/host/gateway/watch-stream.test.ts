@@ -81,15 +81,11 @@ describe("a stream of watches at the gateway", () => {
 		client.close();
 		await gateway.close();
 	});
-	after(async () => {
-		native.destroy();
-		await served.stop();
-	});
+	after(() => served.stop());
 
 	const put = async (key: string, value: string | Buffer = "x") => (await native.put(key, value)).revision;
 	const withBackend = async (task: (backend: Backend) => Promise<void>) => {
-		const members = [1, 2, 3].map((id) => ({ id, address: "127.0.0.1", port: served.cluster.port(id) }));
-		const backend = await Backend.open({ clusterHigh: 0x0ba15a00, clusterLow: 0x11223344, members });
+		const backend = await Backend.open(served.cluster.target);
 		await task(backend).finally(() => backend.close());
 	};
 	/** Takes the first feeds, which are narrow. So later watches share a wider one. */

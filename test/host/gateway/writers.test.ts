@@ -10,7 +10,7 @@ const CLIENTS = 50;
 describe("writes at the gateway", () => {
 	useQuickTime();
 	it("happen once each, and leave no session behind", async () => {
-		const served = await ServedCluster.start();
+		await using served = await ServedCluster.start();
 		const gateway = await served.open();
 		const client = new EtcdClient(`127.0.0.1:${gateway.port}`);
 		const sessions = () => served.cluster.members.get(1)?.running.store.sessions.count ?? -1;
@@ -31,13 +31,12 @@ describe("writes at the gateway", () => {
 			while (sessions() > 0) await sleep(10);
 		} finally {
 			client.close();
-			await served.stop();
 		}
 	});
 
 	it("share four sessions, however many are under way", async () => {
-		const served = await ServedCluster.start();
-		const writers = new Writers(() => served.target);
+		await using served = await ServedCluster.start();
+		const writers = new Writers(() => served.cluster.target);
 		try {
 			const put = (at: number) => writers.use((client) => client.put("key", `${at}`));
 			const answers = await Promise.all(Array.from({ length: 2 * CLIENTS }, (_, at) => put(at)));
@@ -45,7 +44,6 @@ describe("writes at the gateway", () => {
 			assert.equal(served.cluster.members.get(await served.leader())?.running.store.sessions.count, 4);
 		} finally {
 			await writers.close();
-			await served.stop();
 		}
 	});
 });

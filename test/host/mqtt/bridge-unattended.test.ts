@@ -23,16 +23,13 @@ const PUMP = ["--entities", "examples/pump/entities.json"];
 
 (HAS_MOSQUITTO ? describe : describe.skip)("balsa mqtt, left alone,", () => {
 	useQuickTime();
-	let cluster: HostCluster;
+	const cluster = HostCluster.ofSuite(3);
 	let client: BalsaClient;
 	let broker: Mosquitto;
 	let relay: Relay;
 	const programs: RunningCommand[] = [];
 
-	function wordsFor(url: string): string[] {
-		const members = IDS.map((id) => `${id}=${cluster.address(id)}`).join();
-		return ["mqtt", url, "--cluster", members, "--cluster-id", CLUSTER_ID, "--prefix", ""];
-	}
+	const wordsFor = (url: string) => ["mqtt", url, ...cluster.flags(), "--prefix", ""];
 
 	function start(url = broker.url, ...more: string[]): RunningCommand {
 		programs.unshift(new RunningCommand([...wordsFor(url), ...more]));
@@ -58,7 +55,6 @@ const PUMP = ["--entities", "examples/pump/entities.json"];
 	const count = async (filter: string) => Object.keys(await broker.retained(filter)).length;
 
 	before(async () => {
-		cluster = await HostCluster.start(3);
 		client = await cluster.client();
 	});
 	beforeEach(async () => {
@@ -70,10 +66,6 @@ const PUMP = ["--entities", "examples/pump/entities.json"];
 	afterEach(async () => {
 		await Promise.all([...programs.splice(0).map(kill), broker.kill()]);
 		relay.close();
-	});
-	after(() => {
-		client.destroy();
-		cluster.stop();
 	});
 
 	it("waits while another bridge runs, also through a restart of the broker, and then takes over", async () => {

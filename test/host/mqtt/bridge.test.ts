@@ -8,18 +8,16 @@ import { DONE } from "../../../core/reasons.ts";
 import { waitFor } from "../../../host/emulator/expect.ts";
 import { ROOT, VERSION } from "../../../host/paths.ts";
 import { BalsaClient, type Data } from "../../../platform/node/client/client.ts";
-import { parseClusterId } from "../../../platform/node/drivers/cluster-id.ts";
 import { blocksOf } from "../../boards/blocks.ts";
 import { commandsIn } from "../../docs/commands.ts";
 import { useQuickTime } from "../../quick-time.ts";
-import { CLUSTER_ID, HostCluster } from "../cli/host-cluster.ts";
+import { CLUSTER_ID, HostCluster, SECRET } from "../cli/host-cluster.ts";
 import { RunningCommand } from "../cli/running-command.ts";
 import { report } from "../entities/failed-program.ts";
 import { deleteWithWaiters, putWaiter } from "../entities/waiter.ts";
 import { HAS_MOSQUITTO, Mosquitto, passwordFile } from "./mosquitto.ts";
 
 const WAIT_MS = 60_000;
-const SECRET = { id: 1, bytes: new Uint8Array(32).fill(0xa5) };
 const IDS = [1, 2, 3];
 const NO_PROBLEM = '{"first":"No problem","problems":[]}';
 /** The example of the manual. */
@@ -27,7 +25,7 @@ const [, ENTITIES] = /```json\n(.*?)```/s.exec(readFileSync(join(ROOT, "docs/pag
 
 (HAS_MOSQUITTO ? describe : describe.skip)("balsa mqtt", () => {
 	useQuickTime();
-	let cluster: HostCluster;
+	const cluster = HostCluster.ofSuite(3, 0, undefined, [SECRET]);
 	let client: BalsaClient;
 	let broker: Mosquitto;
 	let bridge: RunningCommand;
@@ -37,8 +35,7 @@ const [, ENTITIES] = /```json\n(.*?)```/s.exec(readFileSync(join(ROOT, "docs/pag
 
 	/** Names only two members, so that it must find the third. Later options replace earlier ones. */
 	function start(url: string, ...more: string[]): RunningCommand {
-		const members = [1, 2].map((id) => `${id}=${cluster.address(id)}`).join();
-		const words = ["--cluster", members, "--cluster-id", CLUSTER_ID, "--secret-file", file("key"), ...more];
+		const words = [...cluster.flags([1, 2]), "--secret-file", cluster.keyFile, ...more];
 		programs.unshift(new RunningCommand(["mqtt", url, ...words]));
 		return programs[0];
 	}
@@ -55,8 +52,7 @@ const [, ENTITIES] = /```json\n(.*?)```/s.exec(readFileSync(join(ROOT, "docs/pag
 
 	async function addUser(name: string, rights: string): Promise<void> {
 		const words = ["user", "add", name, file(`${name}.key`), "--rights", rights, "--prefix", "pump/"];
-		const { code, error } = await cluster.balsa(...words, "--secret-file", file("key"), "--timeout", `${WAIT_MS}`);
-		assert.equal(code, 0, error);
+		await cluster.done(...words, "--secret-file", cluster.keyFile, "--timeout", `${WAIT_MS}`);
 	}
 
 	const kill = (program: RunningCommand) => program.end("SIGKILL");
@@ -97,13 +93,9 @@ const [, ENTITIES] = /```json\n(.*?)```/s.exec(readFileSync(join(ROOT, "docs/pag
 	}
 
 	before(async () => {
-		cluster = await HostCluster.start(3, 0, undefined, [SECRET]);
-		writeFileSync(file("key"), "a5".repeat(32));
 		// As Notepad saves it.
 		writeFileSync(file("entities.json"), `\ufeff${ENTITIES.replaceAll("\n", "\r\n")}`);
-		const members = IDS.map((id) => ({ id, address: "127.0.0.1", port: cluster.port(id) }));
-		const { clusterHigh, clusterLow } = parseClusterId(CLUSTER_ID) ?? assert.fail();
-		client = await BalsaClient.open({ clusterHigh, clusterLow, members, key: SECRET, timeoutMs: WAIT_MS });
+		client = await BalsaClient.open({ ...cluster.target, key: SECRET, timeoutMs: WAIT_MS });
 		broker = await Mosquitto.start(cluster.folder);
 		brokers.push(broker);
 		await put("safe/code", "swordfish");
@@ -115,7 +107,6 @@ const [, ENTITIES] = /```json\n(.*?)```/s.exec(readFileSync(join(ROOT, "docs/pag
 	after(async () => {
 		await Promise.all([...programs.map(kill), ...brokers.map((each) => each.kill())]);
 		client.destroy();
-		cluster.stop();
 	});
 
 	it("publishes the keys of its prefix, and turns commands into writes in their order", async () => {
@@ -462,7 +453,7 @@ const [, ENTITIES] = /```json\n(.*?)```/s.exec(readFileSync(join(ROOT, "docs/pag
 			"mqtts://broker.local": secure.url.replace("mqtt", "mqtts"),
 			bridge: "secure",
 			"bridge.key": file("secure.key"),
-			"cluster.key": file("key"),
+			"cluster.key": cluster.keyFile,
 			"ca.pem": cert,
 			"password.txt": file("right"),
 		});

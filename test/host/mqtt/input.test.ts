@@ -1,11 +1,11 @@
 /** What `balsa mqtt` makes of keys, options and files, before it needs a broker. */
 import assert from "node:assert/strict";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { rootCertificates } from "node:tls";
 import * as fc from "fast-check";
 import { idOf, keyAt, levelsOf } from "../../../host/mqtt/topics.ts";
+import { suiteFolder } from "../../folders.ts";
 import { runCommand } from "../cli/in-process.ts";
 
 const BROKER = "mqtt://127.0.0.1:1";
@@ -27,11 +27,7 @@ describe("the topic of a key", () => {
 });
 
 describe("the command line of balsa mqtt", () => {
-	let folder: string;
-	before(() => {
-		folder = mkdtempSync(join(tmpdir(), "balsa-mqtt-"));
-	});
-	after(() => rmSync(folder, { recursive: true }));
+	const folder = suiteFolder();
 
 	async function errorOf(...words: string[]): Promise<string> {
 		const { code, error } = await runCommand(["mqtt", ...words, "--cluster-id", "0ba15a0011223344"]);

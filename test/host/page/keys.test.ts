@@ -7,38 +7,26 @@ import { entityOf } from "../../../host/entities/entities.ts";
 import { Overview } from "../../../host/page/server/overview.ts";
 import { type Range, scan } from "../../../host/page/server/scan.ts";
 import type { BalsaClient, Pair } from "../../../platform/node/client/client.ts";
-import { parseClusterId } from "../../../platform/node/drivers/cluster-id.ts";
 import { profileNamed } from "../../../platform/node/member/profile.ts";
 import { useQuickTime } from "../../quick-time.ts";
-import { CLUSTER_ID, HostCluster } from "../cli/host-cluster.ts";
+import { HostCluster, ID } from "../cli/host-cluster.ts";
 import { putWaiter } from "../entities/waiter.ts";
 
 const WAIT_MS = 60_000;
 
 describe("the keys of the overview", () => {
 	useQuickTime();
-	let cluster: HostCluster;
+	const cluster = HostCluster.ofSuite(1, 0, [profileNamed("L")]);
 	let client: BalsaClient;
 	const put = async (key: string, value: string) => assert.equal((await client.put(key, value, WAIT_MS)).reason, DONE);
 
 	function overviewOf(keys: readonly string[], declared: object): Overview {
-		const target = { ...(parseClusterId(CLUSTER_ID) ?? assert.fail()), members: [] };
-		return new Overview(
-			client,
-			target,
-			"",
-			WAIT_MS,
-			keys.map((key) => entityOf(key, declared, "")),
-		);
+		const entities = keys.map((key) => entityOf(key, declared, ""));
+		return new Overview(client, { ...ID, members: [] }, "", WAIT_MS, entities);
 	}
 
 	before(async () => {
-		cluster = await HostCluster.start(1, 0, [profileNamed("L")]);
 		client = await cluster.client();
-	});
-	after(() => {
-		client.destroy();
-		cluster.stop();
 	});
 
 	it("are not changed if they are Balsa's own, by a control or by the editor", async () => {

@@ -1,10 +1,10 @@
 /** platform/moddable/alerts/post.c against a stand-in for ESP-IDF's client. The sanitizers find what a post leaks. */
 import assert from "node:assert/strict";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { NO_CONNECTION, NO_MEMORY, NO_STATUS, NO_TLS, NO_URL } from "../../../application/alerts/post.ts";
 import { ROOT } from "../../../host/paths.ts";
+import { suiteFolder } from "../../folders.ts";
 import { cProgram } from "../c-program.ts";
 
 const read = (name: string) => readFileSync(join(ROOT, "platform/moddable/alerts", name), "utf8");
@@ -12,20 +12,18 @@ const OK = "HTTP/1.1 200 OK";
 
 describe("the posts of an ESP32", () => {
 	const settings = read("sdkconfig.defaults").match(/^CONFIG_\w+(?==y)/gm) ?? [];
+	const folder = suiteFolder();
 	const inputs = [
+		`-I${folder}`,
 		"test/platform/moddable/post-test.c",
 		...[...settings, "CONFIG_IDF_TARGET_ESP32C6"].map((name) => `-D${name}`),
 	];
-	let folder = "";
 	before(() => {
-		folder = mkdtempSync(join(tmpdir(), "balsa-post-"));
-		inputs.push(`-I${folder}`);
 		for (const header of read("post.c").match(/(?<=^#include ")[^"]+/gm) ?? []) {
 			mkdirSync(dirname(join(folder, header)), { recursive: true });
 			writeFileSync(join(folder, header), `#include "${join(import.meta.dirname, "post-idf.h")}"\n`);
 		}
 	});
-	after(() => rmSync(folder, { recursive: true }));
 	const run = cProgram(inputs);
 	const outcomes = (lines: string[]) => run(lines).map((line) => Number.parseInt(line, 10));
 

@@ -1,20 +1,15 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { suiteFolder } from "../../folders.ts";
 import { describeXs } from "../../xs-tools.ts";
 
 const HERE = fileURLToPath(new URL(".", import.meta.url));
 const DRIVERS = fileURLToPath(new URL("../../../platform/moddable/", import.meta.url));
 
 describeXs("the queue of datagrams of an ESP32", () => {
-	let folder = "";
-	before(() => {
-		folder = mkdtempSync(join(tmpdir(), "balsa-ring-"));
-	});
-	after(() => rmSync(folder, { recursive: true, force: true }));
+	const folder = suiteFolder();
 
 	function run(sanitizer: string, datagrams: number): string {
 		const program = join(folder, `ring-${sanitizer.replace(",", "-")}`);

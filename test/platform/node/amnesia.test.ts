@@ -1,16 +1,14 @@
 import assert from "node:assert/strict";
-import { closeSync, mkdtempSync, openSync, rmSync, writeSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { closeSync, openSync, writeSync } from "node:fs";
 import { planLayout } from "../../../core/journal/medium/layout.ts";
 import { PROFILE_M } from "../../../core/limits.ts";
 import { ImageFlash } from "../../../platform/node/member/image.ts";
 import { BalsaMember, flashPath, type MemberOptions } from "../../../platform/node/member/member.ts";
 import { freePort } from "../../../scripts/harness/ports.ts";
+import { suiteFolder } from "../../folders.ts";
+import { CLUSTER_ID } from "../../host/cli/host-cluster.ts";
 import { runCommand } from "../../host/cli/in-process.ts";
 import { useQuickTime } from "../../quick-time.ts";
-
-const CLUSTER_ID = "0ba15a0011223344";
 
 /** Damages both copies of the hard state. */
 function damage(path: string): void {
@@ -25,10 +23,9 @@ function damage(path: string): void {
 describe("a member on Node.js that may have forgotten a promise", () => {
 	useQuickTime();
 	const opened: BalsaMember[] = [];
-	const folder = mkdtempSync(join(tmpdir(), "balsa-amnesia-"));
+	const folder = suiteFolder();
 	after(() => {
 		for (const member of opened) member.close();
-		rmSync(folder, { recursive: true });
 	});
 
 	it("is refused by name, or returns by itself if the caller waits for that", async () => {

@@ -7,11 +7,9 @@ import { Election } from "../../../core/client/recipes/election.ts";
 import { main } from "../../../host/cli/main.ts";
 import Cluster, { ClusterError } from "../../../host/exports/application.ts";
 import { ROOT } from "../../../host/paths.ts";
-import { clusterId } from "../../../host/terminal/parse.ts";
 import { BalsaClient } from "../../../platform/node/client/client.ts";
-import { writeSecretFile } from "../../../platform/node/files/secret-file.ts";
 import { profileNamed } from "../../../platform/node/member/profile.ts";
-import { CLUSTER_ID, HostCluster } from "../../host/cli/host-cluster.ts";
+import { HostCluster } from "../../host/cli/host-cluster.ts";
 import { useQuickTime } from "../../quick-time.ts";
 
 const SECRET = { id: 1, bytes: new Uint8Array(32).fill(0xab) };
@@ -24,17 +22,12 @@ async function until(holds: () => unknown): Promise<void> {
 describe("an application on Node.js", () => {
 	useQuickTime();
 	const emitter: NodeJS.EventEmitter = process;
-	let hosts: HostCluster;
+	const hosts = HostCluster.ofSuite(3, 0, [profileNamed("A")], [SECRET]);
 	let cluster: Cluster;
 	let listeners: unknown[];
 
-	const memberOf = (id: number) => ({
-		id,
-		data: hosts.folder,
-		peers: [{ id, address: "127.0.0.1", port: hosts.port(id) }],
-	});
-	const balsa = (command: string, ...words: string[]) =>
-		hosts.balsa(command, "--secret-file", join(hosts.folder, "key"), ...words);
+	const memberOf = (id: number) => ({ id, data: hosts.folder, peers: [hosts.endpoint(id)] });
+	const balsa = (command: string, ...words: string[]) => hosts.balsa(command, "--secret-file", hosts.keyFile, ...words);
 
 	/** Runs member 1 with a program, in this process. */
 	function serve(file: string) {
@@ -55,16 +48,11 @@ describe("an application on Node.js", () => {
 
 	before(async () => {
 		listeners = EVENTS.flatMap((event) => emitter.listeners(event));
-		hosts = await HostCluster.start(3, 0, [profileNamed("A")], [SECRET]);
-		writeSecretFile(join(hosts.folder, "key"), SECRET);
 		for (const id of [1, 2]) hosts.crash(id);
 		cluster = new Cluster({ member: memberOf(2) });
 		await until(() => cluster.isReady);
 	});
-	after(async () => {
-		await cluster.stop();
-		hosts.stop();
-	});
+	after(() => cluster.stop());
 	afterEach(() => {
 		// `serve` expects to have its process for itself.
 		for (const event of EVENTS)
@@ -91,8 +79,8 @@ describe("an application on Node.js", () => {
 		first.close();
 
 		const client = await BalsaClient.open({
-			...clusterId(CLUSTER_ID),
-			members: [2, 3].flatMap((id) => memberOf(id).peers),
+			...hosts.target,
+			members: [2, 3].map((id) => hosts.endpoint(id)),
 			key: SECRET,
 		});
 		const won = await new Election(client.driver, "fan").campaign("linux", { seconds: 300 });

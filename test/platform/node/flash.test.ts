@@ -1,25 +1,23 @@
 import assert from "node:assert/strict";
 import { type ChildProcess, spawn } from "node:child_process";
-import { linkSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { linkSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { format } from "../../../core/journal/boot/format.ts";
 import { NodeFlash } from "../../../platform/node/drivers/flash.ts";
 import { append, entry, FIRST_STREAM, IDENTITY, joined, LIMITS, readLog, same } from "../../core/journal/model.ts";
 import { readyJournal } from "../../core/journal/ready.ts";
+import { Scratch } from "../../stored/golden.ts";
 import { watchFiles } from "./watched-files.ts";
 
 const OPTIONS = { size: 64 * 1024, sectorSize: 1024 };
 
 describe("flash in a file", () => {
-	let folder = "";
+	const scratch = new Scratch();
 	let path = "";
 	beforeEach(() => {
-		folder = mkdtempSync(join(tmpdir(), "balsa-flash-"));
-		path = join(folder, "flash");
+		path = scratch.path("flash");
 		NodeFlash.create(path, OPTIONS.size);
 	});
-	afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 	it("is blank at first, and can only clear bits until an erase", () => {
 		const flash = new NodeFlash(path, OPTIONS);
@@ -38,17 +36,17 @@ describe("flash in a file", () => {
 	});
 
 	it("refuses a missing or short file, and creates none over an existing one", () => {
-		assert.throws(() => new NodeFlash(join(folder, "none"), OPTIONS), /ENOENT/);
-		writeFileSync(join(folder, "short"), "short");
-		assert.throws(() => new NodeFlash(join(folder, "short"), OPTIONS), { code: "BAD_FLASH" });
+		assert.throws(() => new NodeFlash(scratch.path("none"), OPTIONS), /ENOENT/);
+		scratch.write("short", "short");
+		assert.throws(() => new NodeFlash(scratch.path("short"), OPTIONS), { code: "BAD_FLASH" });
 		assert.throws(() => NodeFlash.create(path), { code: "EXISTS" });
 	});
 
 	it("can be opened only once at a time, under any of its names", () => {
 		const flash = new NodeFlash(path, OPTIONS);
-		linkSync(path, join(folder, "other-name"));
-		symlinkSync(path, join(folder, "symbolic"));
-		for (const name of [path, join(folder, "other-name"), join(folder, "symbolic")])
+		linkSync(path, scratch.path("other-name"));
+		symlinkSync(path, scratch.path("symbolic"));
+		for (const name of [path, scratch.path("other-name"), scratch.path("symbolic")])
 			assert.throws(() => new NodeFlash(name, OPTIONS), {
 				code: "LOCKED",
 				message: new RegExp(`^LOCKED: ${name} is in use by a process.*: stop it first`),

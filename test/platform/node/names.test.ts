@@ -8,11 +8,10 @@ import { connect } from "../../../host/connect/connect.ts";
 import { BalsaClient } from "../../../platform/node/client/client.ts";
 import { Names, resolveAll } from "../../../platform/node/drivers/names.ts";
 import { BalsaMember } from "../../../platform/node/member/member.ts";
-import { CLUSTER_ID, HostCluster } from "../../host/cli/host-cluster.ts";
+import { CLUSTER_ID, HostCluster, ID } from "../../host/cli/host-cluster.ts";
 import { runCommand } from "../../host/cli/in-process.ts";
 import { useQuickTime } from "../../quick-time.ts";
 
-const ID = { clusterHigh: 0x0ba15a00, clusterLow: 0x11223344 };
 const GONE = /NO_ADDRESS: the host name "m3.test" has no IPv4 address/;
 
 describe("host names of members", () => {
@@ -63,7 +62,7 @@ describe("host names of members", () => {
 	});
 
 	describe("in a cluster whose third member is dead, and its name gone", () => {
-		let cluster: HostCluster;
+		const cluster = HostCluster.ofSuite(3);
 		const members = () => [1, 2, 3].map((id) => ({ id, address: `m${id}.test`, port: cluster.port(id) }));
 		const boot = async (id: number) =>
 			void cluster.members.set(id, await BalsaMember.open({ id, peers: members(), data: cluster.folder, warn }));
@@ -73,11 +72,7 @@ describe("host names of members", () => {
 		};
 		const name = (address: string) => addresses.set("m1.test", address).set("m2.test", address);
 
-		before(async () => {
-			cluster = await HostCluster.start(3);
-			cluster.crash(3);
-		});
-		after(() => cluster.stop());
+		before(() => cluster.crash(3));
 
 		it("are waited for by a client or a command that has a timeout", async () => {
 			const list = members().map(({ address, id, port }) => `${id}=${address}:${port}`);

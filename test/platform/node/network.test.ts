@@ -1,14 +1,8 @@
 import assert from "node:assert/strict";
-import { setTimeout as delay } from "node:timers/promises";
 import { addressName, addressNumber, NodeNetwork } from "../../../platform/node/drivers/network.ts";
+import { eventually } from "../../host/emulator/wait.ts";
 
 const LOCALHOST = 0x7f000001;
-
-/** Waits until the condition holds; a bound keeps a failure short. */
-async function until(condition: () => boolean): Promise<void> {
-	for (let i = 0; i < 500 && !condition(); i++) await delay(5);
-	assert(condition());
-}
 
 describe("network on Node.js", () => {
 	let a: NodeNetwork;
@@ -37,7 +31,7 @@ describe("network on Node.js", () => {
 		b.onReadable = () => readable++;
 		a.send(LOCALHOST, b.port, bytes, 1472);
 		bytes.fill(1);
-		await until(() => b.received === 1);
+		await eventually(() => b.received === 1);
 		const buffer = new Uint8Array(1472);
 		assert.equal(b.receive(buffer), 1472);
 		assert(buffer.every((byte) => byte === 7));
@@ -45,7 +39,7 @@ describe("network on Node.js", () => {
 		assert.equal(b.sourcePort, a.port);
 		assert.equal(b.receive(buffer), 0);
 		assert.equal(readable, 1);
-		await until(() => a.sent === 1);
+		await eventually(() => a.sent === 1);
 	});
 
 	it("drops and counts datagrams that are empty, too long, or more than the queue holds", async () => {
@@ -55,19 +49,19 @@ describe("network on Node.js", () => {
 		a.send(LOCALHOST, 0, bytes, 1);
 		assert.equal(a.unsent, 3);
 		a.send(LOCALHOST, b.port, bytes, 100);
-		await until(() => b.received === 1);
+		await eventually(() => b.received === 1);
 		assert.equal(b.receive(new Uint8Array(99)), 0);
 		assert.equal(b.droppedSize, 1);
 		for (let i = 0; i < 300; i++) {
 			a.send(LOCALHOST, b.port, bytes, 5);
-			if (i % 50 === 49) await until(() => a.sent + a.unsent === i + 5);
+			if (i % 50 === 49) await eventually(() => a.sent + a.unsent === i + 5);
 		}
-		await until(() => b.received + b.droppedFull === 301);
+		await eventually(() => b.received + b.droppedFull === 301);
 		assert.equal(b.received, 257);
 		assert.equal(b.droppedFull, 44);
 		// These named no member as their sender. A datagram that does still finds room.
 		a.send(LOCALHOST, b.port, bytes.fill(1), 5);
-		await until(() => b.received === 258);
+		await eventually(() => b.received === 258);
 		for (let i = 0; i < 257; i++) assert.equal(b.receive(bytes), 5);
 		assert.equal(b.receive(bytes), 0);
 	});

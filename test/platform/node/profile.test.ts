@@ -1,28 +1,24 @@
 import assert from "node:assert/strict";
-import { mkdtempSync, rmSync, truncateSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { truncateSync } from "node:fs";
 import { PROFILE_L, PROFILE_M } from "../../../core/limits.ts";
 import { BalsaMember, flashPath } from "../../../platform/node/member/member.ts";
 import { freePort } from "../../../scripts/harness/ports.ts";
+import { suiteFolder } from "../../folders.ts";
+import { CLUSTER_ID } from "../../host/cli/host-cluster.ts";
 import { runCommand } from "../../host/cli/in-process.ts";
 import { useQuickTime } from "../../quick-time.ts";
-
-const CLUSTER_ID = "0ba15a0011223344";
 
 describe("the profile of a member on Node.js", () => {
 	useQuickTime();
 	const opened: BalsaMember[] = [];
-	let folder = "";
+	const folder = suiteFolder();
 	let ports: readonly number[] = [];
 	before(async () => {
-		folder = mkdtempSync(join(tmpdir(), "balsa-profile-"));
 		ports = [await freePort(), await freePort()];
 	});
 	afterEach(() => {
 		for (const member of opened.splice(0)) member.close();
 	});
-	after(() => rmSync(folder, { recursive: true }));
 
 	/** Formats a member of a new cluster of `count` members, and boots it. */
 	async function start(id: number, count: number, ...more: string[]): Promise<BalsaMember> {

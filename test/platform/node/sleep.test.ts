@@ -11,27 +11,22 @@ import { HostCluster } from "../../host/cli/host-cluster.ts";
 const SECONDS = 100_000;
 
 describe("a client whose host sleeps", () => {
-	let cluster: HostCluster;
+	const cluster = HostCluster.ofSuite(1);
 	let connection: Connection;
 	let driver: RecipeDriver;
 	const ahead = { wall: 0, uptime: 0 };
 	const sleep = (ms: number) => Object.assign(ahead, { wall: ahead.wall + ms, uptime: ahead.uptime + ms });
 
 	before(async () => {
-		cluster = await HostCluster.start(1);
 		const clock = new NodeClock({
 			monotonic: () => performance.now(),
 			wall: () => performance.now() + ahead.wall,
 			uptime: () => performance.now() + ahead.uptime,
 		});
-		const members = [{ id: 1, address: "127.0.0.1", port: cluster.port(1) }];
-		connection = await Connection.open({ clusterHigh: 0x0ba15a00, clusterLow: 0x11223344, members }, clock);
+		connection = await Connection.open(cluster.target, clock);
 		driver = new RecipeDriver(connection);
 	});
-	after(() => {
-		connection.destroy();
-		cluster.stop();
-	});
+	after(() => connection.destroy());
 
 	async function acquire(name: string) {
 		const held = await new Lock(driver, name).acquire({ seconds: SECONDS });

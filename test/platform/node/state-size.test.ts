@@ -42,12 +42,8 @@ describe("a large state machine", () => {
 
 	async function propose(bytes: Uint8Array): Promise<void> {
 		const client = await cluster.client();
-		try {
-			for (let at = 0; at < bytes.length; at += 256)
-				assert.equal((await client.propose(bytes.subarray(at, at + 256))).reason, core.DONE);
-		} finally {
-			client.destroy();
-		}
+		for (let at = 0; at < bytes.length; at += 256)
+			assert.equal((await client.propose(bytes.subarray(at, at + 256))).reason, core.DONE);
 	}
 
 	async function takeSnapshot(member: BalsaMember): Promise<void> {

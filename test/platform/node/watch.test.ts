@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { COMPACTED, DONE } from "../../../core/reasons.ts";
 import { BalsaClient, type Revision, WatchFailure } from "../../../platform/node/client/client.ts";
 import { withPrefix } from "../../../platform/node/client/data.ts";
-import { CLUSTER_ID, HostCluster } from "../../host/cli/host-cluster.ts";
+import { HostCluster } from "../../host/cli/host-cluster.ts";
 import { useQuickTime } from "../../quick-time.ts";
 
 const text = (bytes: Uint8Array): string => Buffer.from(bytes).toString();
@@ -16,21 +16,11 @@ function textOf({ events, revision }: Revision): string {
 
 describe("a watch of the host client", () => {
 	useQuickTime();
-	let cluster: HostCluster;
+	const cluster = HostCluster.ofSuite(3);
 	let client: BalsaClient;
 
 	before(async () => {
-		cluster = await HostCluster.start(3);
-		client = await BalsaClient.open({
-			clusterHigh: Number.parseInt(CLUSTER_ID.slice(0, 8), 16),
-			clusterLow: Number.parseInt(CLUSTER_ID.slice(8), 16),
-			members: [1, 2, 3].map((id) => ({ id, address: "127.0.0.1", port: cluster.port(id) })),
-		});
-	});
-
-	after(() => {
-		client.destroy();
-		cluster.stop();
+		client = await cluster.client();
 	});
 
 	async function take(changes: AsyncGenerator<Revision>, count: number): Promise<string[]> {

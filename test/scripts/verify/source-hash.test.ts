@@ -1,23 +1,19 @@
 import assert from "node:assert/strict";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { firstSeedOf, sourceHash } from "../../../scripts/verify/source-hash.ts";
+import { temporaryFolder } from "../../folders.ts";
 
 const SOURCE = { "host/a.ts": "a", "examples/pump/main.js": "b" };
 
 /** @returns the hash and the seed of these files, in a new folder */
 function versionOf(files: Record<string, string>, paths = ["host", "examples"]): [string, number] {
-	const root = mkdtempSync(join(tmpdir(), "balsa-hash-"));
-	try {
-		for (const [path, text] of Object.entries(files)) {
-			mkdirSync(dirname(join(root, path)), { recursive: true });
-			writeFileSync(join(root, path), text);
-		}
-		return [sourceHash(paths, root), firstSeedOf(paths, root)];
-	} finally {
-		rmSync(root, { recursive: true });
+	using root = temporaryFolder();
+	for (const [path, text] of Object.entries(files)) {
+		mkdirSync(dirname(join(root.path, path)), { recursive: true });
+		writeFileSync(join(root.path, path), text);
 	}
+	return [sourceHash(paths, root.path), firstSeedOf(paths, root.path)];
 }
 
 describe("the hash of the source", () => {

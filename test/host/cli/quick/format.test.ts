@@ -1,33 +1,29 @@
 import assert from "node:assert/strict";
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { HIGHEST_LEVEL } from "../../../../core/level.ts";
 import { NodeFlash } from "../../../../platform/node/drivers/flash.ts";
 import { makeSecretFile } from "../../../../platform/node/files/secret-file.ts";
+import { Scratch } from "../../../stored/golden.ts";
 import { type Outcome, runCommand } from "../in-process.ts";
 
 describe("balsa format", () => {
-	let folder = "";
-	beforeEach(() => {
-		folder = mkdtempSync(join(tmpdir(), "balsa-format-"));
-	});
-	afterEach(() => rmSync(folder, { recursive: true, force: true }));
+	const scratch = new Scratch();
 
-	const run = (...more: string[]): Promise<Outcome> => runCommand(["format", "--id", "1", "--data", folder, ...more]);
+	const run = (...more: string[]): Promise<Outcome> =>
+		runCommand(["format", "--id", "1", "--data", scratch.folder, ...more]);
 	const format = (peers: string, ...more: string[]) => run("--no-key", "--peers", peers, ...more);
 
 	it("makes a member without a key only when it is told so", async () => {
-		const key = join(folder, "cluster.key");
+		const key = scratch.path("cluster.key");
 		makeSecretFile(key, 3);
 		for (const kind of [["--peers=1=10.0.0.1:7000"], ["--join", "--cluster-id=8f0c9a3b5d17e642"]]) {
 			const { code, error } = await run(...kind);
 			assert.match(error, /^balsa: NO_KEY: .*--secret-file.*--no-key/);
-			assert.deepEqual([code, readdirSync(folder)], [1, ["cluster.key"]]);
+			assert.deepEqual([code, readdirSync(scratch.folder)], [1, ["cluster.key"]]);
 			assert.equal((await run(...kind, "--no-key", "--secret-file", key)).code, 2);
 			assert.match((await run(...kind, "--no-key")).out, /, no key,/);
 			assert.match((await run(...kind, "--secret-file", key, "--force")).out, /, key 3,/);
-			rmSync(join(folder, "1.flash"));
+			rmSync(scratch.path("1.flash"));
 		}
 	});
 
@@ -48,7 +44,7 @@ describe("balsa format", () => {
 			const { code, error } = await format(peers);
 			assert.equal(code, 2, error);
 			assert.match(error, message);
-			assert.equal(existsSync(join(folder, "1.flash")), false);
+			assert.equal(existsSync(scratch.path("1.flash")), false);
 		});
 
 	it("warns if only some members are at a loopback address", async () => {
@@ -62,7 +58,7 @@ describe("balsa format", () => {
 		const { code, error } = await format("1=10.0.0.1:7000,2=10.0.0.2:7000", "--incarnation", "2");
 		assert.equal(code, 2, error);
 		assert.match(error, /--incarnation needs --join/);
-		assert.equal(existsSync(join(folder, "1.flash")), false);
+		assert.equal(existsSync(scratch.path("1.flash")), false);
 	});
 
 	it("gives the timeouts of hosts only where no board can be a first member", async () => {
@@ -93,7 +89,7 @@ describe("balsa format", () => {
 
 	it("never replaces a flash that a node uses, even with --force", async () => {
 		assert.equal((await format("1=127.0.0.1:7000")).code, 0);
-		const path = join(folder, "1.flash");
+		const path = scratch.path("1.flash");
 		const before = readFileSync(path);
 		assert.match((await format("1=127.0.0.1:7000")).error, /^balsa: FORMATTED: .*--force/);
 		const flash = new NodeFlash(path);

@@ -1,32 +1,28 @@
 /** What `balsa new` leaves alone. test/boards/install.test.ts runs a whole project. */
 import assert from "node:assert/strict";
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { ROOT, VERSION } from "../../../../host/paths.ts";
 import { NEW } from "../../../../scripts/build/package/projects.ts";
+import { Scratch } from "../../../stored/golden.ts";
 import { runCommand } from "../in-process.ts";
 
 describe("balsa new", () => {
-	let folder: string;
-	const read = (file: string, where = folder) => readFileSync(join(where, file), "utf8");
-	beforeEach(() => {
-		folder = mkdtempSync(join(tmpdir(), "balsa-new-"));
-	});
-	afterEach(() => rmSync(folder, { recursive: true }));
+	const scratch = new Scratch();
+	const read = (file: string, where = scratch.folder) => readFileSync(join(where, file), "utf8");
 
 	it("writes nothing into a folder that has a program", async () => {
-		writeFileSync(join(folder, "manifest.json"), "existing");
-		const { code, error } = await runCommand(["new", folder]);
+		scratch.write("manifest.json", "existing");
+		const { code, error } = await runCommand(["new", scratch.folder]);
 		assert.match(error, /EXISTS: .* has manifest.json already/);
-		assert.deepEqual([code, readdirSync(folder), read("manifest.json")], [1, ["manifest.json"], "existing"]);
-		assert.match((await runCommand(["new", join(folder, "manifest.json")])).error, /NO_FOLDER/);
+		assert.deepEqual([code, readdirSync(scratch.folder), read("manifest.json")], [1, ["manifest.json"], "existing"]);
+		assert.match((await runCommand(["new", scratch.path("manifest.json")])).error, /NO_FOLDER/);
 	});
 
 	it("keeps the files and the Balsa that a project has", async () => {
-		mkdirSync(join(folder, "node_modules/balsa"), { recursive: true });
-		for (const file of ["package.json", ".gitignore"]) writeFileSync(join(folder, file), "existing");
-		const { out } = await runCommand(["new", folder]);
+		mkdirSync(scratch.path("node_modules/balsa"), { recursive: true });
+		for (const file of ["package.json", ".gitignore"]) scratch.write(file, "existing");
+		const { out } = await runCommand(["new", scratch.folder]);
 		assert.match(
 			out,
 			/^wrote main.js, main.test.mjs, manifest.json, jsconfig.json\. .*\n.*--save-dev.*\n {2}node --test main.test.mjs\n/,
@@ -37,8 +33,8 @@ describe("balsa new", () => {
 	});
 
 	it("names the package beside the project, and the compiler that Balsa is checked with", async () => {
-		writeFileSync(join(folder, `balsa-${VERSION}.tgz`), "existing");
-		await runCommand(["new", folder]);
+		scratch.write(`balsa-${VERSION}.tgz`, "existing");
+		await runCommand(["new", scratch.folder]);
 		const { dependencies, devDependencies } = JSON.parse(read("package.json"));
 		assert.equal(read(dependencies.balsa.replace("file:", "")), "existing");
 		for (const tool of ["typescript", "@moddable/typings"])
@@ -46,15 +42,15 @@ describe("balsa new", () => {
 	});
 
 	it("keeps the guide's rehearsal out of commits, because its folder holds a cluster key", async () => {
-		writeFileSync(join(folder, `balsa-${VERSION}.tgz`), "existing");
-		await runCommand(["new", folder]);
+		scratch.write(`balsa-${VERSION}.tgz`, "existing");
+		await runCommand(["new", scratch.folder]);
 		const [, rehearsal] = /balsa start --folder (\S+) --blank/.exec(read("docs/esp32.md", ROOT)) ?? [];
 		assert.ok(read(".gitignore").split("\n").includes(`/${rehearsal}/`));
 	});
 
 	it("gives each project the spare path, and a whole site one manifest and no pools", async () => {
-		writeFileSync(join(folder, `balsa-${VERSION}.tgz`), "existing");
-		await runCommand(["new", folder, "--site"]);
+		scratch.write(`balsa-${VERSION}.tgz`, "existing");
+		await runCommand(["new", scratch.folder, "--site"]);
 		const { config, creation, include } = JSON.parse(read("manifest.json"));
 		assert.deepEqual(include, ["./node_modules/balsa/manifest-application.json"]);
 		assert.deepEqual([config.sparePath, creation], ["1", undefined]);
@@ -63,8 +59,8 @@ describe("balsa new", () => {
 	});
 
 	it("writes the manifest that the guide shows, and a test with all faults", async () => {
-		writeFileSync(join(folder, `balsa-${VERSION}.tgz`), "existing");
-		await runCommand(["new", folder]);
+		scratch.write(`balsa-${VERSION}.tgz`, "existing");
+		await runCommand(["new", scratch.folder]);
 		const [, shown] = /```json\n(.*?)```/s.exec(read("docs/application.md", ROOT)) ?? [];
 		assert.deepEqual({ ...JSON.parse(read("manifest.json")), build: { NAME: "pump" } }, JSON.parse(shown));
 		assert.match(read("main.test.mjs"), /tryFaults\(/);
@@ -72,10 +68,10 @@ describe("balsa new", () => {
 	});
 
 	it("lists each file of a whole site that it has written", async () => {
-		writeFileSync(join(folder, `balsa-${VERSION}.tgz`), "existing");
-		const { out } = await runCommand(["new", folder, "--site"]);
+		scratch.write(`balsa-${VERSION}.tgz`, "existing");
+		const { out } = await runCommand(["new", scratch.folder, "--site"]);
 		const [, listed] = /^wrote (.*)\. Next/.exec(out) ?? assert.fail(out);
-		assert.deepEqual([...listed.split(", "), `balsa-${VERSION}.tgz`].sort(), readdirSync(folder).sort());
+		assert.deepEqual([...listed.split(", "), `balsa-${VERSION}.tgz`].sort(), readdirSync(scratch.folder).sort());
 	});
 
 	it("has each combination of its options among the projects that are checked with the SDK", async () => {
@@ -87,7 +83,7 @@ describe("balsa new", () => {
 	});
 
 	it("writes no main.ts beside a main.js", async () => {
-		writeFileSync(join(folder, "main.js"), "existing");
-		assert.match((await runCommand(["new", folder, "--typescript"])).error, /EXISTS: .* has main.js already/);
+		scratch.write("main.js", "existing");
+		assert.match((await runCommand(["new", scratch.folder, "--typescript"])).error, /EXISTS: .* has main.js already/);
 	});
 });

@@ -1,27 +1,22 @@
 import assert from "node:assert/strict";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { writeFileSync } from "node:fs";
 import { COMPACTED } from "../../../../core/reasons.ts";
 import { OPERATION_RANGE } from "../../../../core/wire/client-messages.ts";
 import { readAtMost } from "../../../../platform/node/files/limited-file.ts";
 import { CLUSTER_ID, UdpCluster } from "../../../platform/node/udp-cluster.ts";
+import { Scratch } from "../../../stored/golden.ts";
 import { FakeInput } from "../fake-input.ts";
 import { type Outcome, runCommand } from "../in-process.ts";
 
 describe("balsa: ranges, revisions, transactions and leases", () => {
 	let udp: UdpCluster;
-	let folder: string;
+	const scratch = new Scratch();
 
 	beforeEach(async () => {
 		udp = await UdpCluster.start(1);
-		folder = mkdtempSync(join(tmpdir(), "balsa-"));
 	});
 
-	afterEach(() => {
-		udp.stop();
-		rmSync(folder, { recursive: true });
-	});
+	afterEach(() => udp.stop());
 
 	function run(words: readonly string[], stdin?: string): Promise<Outcome> {
 		const to = ["--cluster", udp.addresses, "--cluster-id", CLUSTER_ID];
@@ -112,7 +107,7 @@ describe("balsa: ranges, revisions, transactions and leases", () => {
 		await out("put", "a", "old");
 		const piped = await run(["txn"], SWAP);
 		assert.equal(piped.out, "SUCCESS\nrevision 2\n\na\tnew\nb\talso new\n", piped.error);
-		const file = join(folder, "swap.txt");
+		const file = scratch.path("swap.txt");
 		writeFileSync(file, SWAP);
 		assert.equal(await out("txn", file), "FAILURE\nrevision 2\n\na\tnew\n");
 		const pair = { key: "a", value: "new", createRevision: 1, modRevision: 2, version: 2 };
@@ -153,7 +148,7 @@ describe("balsa: ranges, revisions, transactions and leases", () => {
 		assert.match((await refusal(["txn"], long))[1], /^balsa: REQUEST_TOO_LARGE: the transaction .*divide it\n$/);
 		const many = `\n${Array.from({ length: 17 }, (_, at) => `put a${at} 1\n`).join("")}`;
 		assert.match((await refusal(["txn"], many))[1], /^balsa: TOO_MANY_OPERATIONS: .*divide it\n$/);
-		assert.match((await refusal(["txn", join(folder, "none")]))[1], /^balsa: .*ENOENT/);
+		assert.match((await refusal(["txn", scratch.path("none")]))[1], /^balsa: .*ENOENT/);
 		assert.equal(udp.cluster.store.revision, 0);
 	});
 
