@@ -3,23 +3,27 @@ import { Both } from "./both.ts";
 import { describeEtcdctl } from "./etcdctl.ts";
 import { Running } from "./running.ts";
 
-describeEtcdctl("etcdctl watch prints the same for the gateway as for etcd", () => {
+describeEtcdctl("an etcdctl that runs on prints the same for the gateway as for etcd", () => {
 	let both: Both;
-	const watches: Running[] = [];
+	const running: Running[] = [];
 	beforeEach(async () => {
 		both = await Both.start();
 	});
 	afterEach(async () => {
-		await Promise.all(watches.splice(0).map((watch) => watch.stop()));
+		await Promise.all(running.splice(0).map((each) => each.stop()));
 		await both.stop();
 	});
 
+	/** Starts a program at each. */
+	const start = (...words: string[]) => {
+		const pair = [both.etcdAddress, both.gatewayAddress].map((address) => new Running(address, words));
+		running.push(...pair);
+		return pair;
+	};
+
 	/** Begins a watch at each. @returns functions that wait for a text, and compare what was printed up to it */
 	function watch(...words: string[]): (last: string) => Promise<string> {
-		const [etcd, gateway] = [both.etcdAddress, both.gatewayAddress].map(
-			(address) => new Running(address, ["watch", ...words]),
-		);
-		watches.push(etcd, gateway);
+		const [etcd, gateway] = start("watch", ...words);
 		return async (last) => {
 			await Promise.all([etcd.until(last), gateway.until(last)]);
 			assert.equal(gateway.output, etcd.output);
@@ -46,9 +50,9 @@ describeEtcdctl("etcdctl watch prints the same for the gateway as for etcd", () 
 	it("a watch from now on", async () => {
 		watch("lamp", "--prefix");
 		// Nothing tells when etcdctl has begun. So a key changes until both have seen it.
-		while (watches.some(({ output }) => output === "")) await both.ask("put", "lamp/1", "on");
+		while (running.some(({ output }) => output === "")) await both.ask("put", "lamp/1", "on");
 		await both.ask("put", "lamp/2", "end");
-		for (const each of watches) {
+		for (const each of running) {
 			await each.until("end\n");
 			assert.match(each.output, /^(PUT\nlamp\/1\non\n)+PUT\nlamp\/2\nend\n$/);
 		}
@@ -58,5 +62,28 @@ describeEtcdctl("etcdctl watch prints the same for the gateway as for etcd", () 
 		for (const value of ["1", "2", "3"]) await both.ask("put", "a", value);
 		await both.ask("compaction", "6");
 		await watch("a", "--rev", "4")("Error: ");
+	});
+
+	/** @returns the outputs without the leases in the keys */
+	const outputs = (pair: readonly Running[]) => pair.map(({ output }) => output.replace(/\/[\da-f]+\n/g, "/LEASE\n"));
+
+	it("when a lock goes from one to the next", async () => {
+		const first = start("lock", "printer");
+		await Promise.all(first.map((each) => each.until("printer/")));
+		const second = start("lock", "printer", "echo", "done");
+		await Promise.all(first.map((each) => each.stop()));
+		await Promise.all(second.map((each) => each.until("done\n")));
+		for (const pair of [first, second]) assert.equal(...(outputs(pair) as [string, string]));
+	});
+
+	it("when a leader is elected, and another one follows", async () => {
+		const first = start("elect", "boiler", "kitchen");
+		await Promise.all(first.map((each) => each.until("kitchen\n")));
+		const observer = start("elect", "--listen", "boiler");
+		await Promise.all(observer.map((each) => each.until("kitchen\n")));
+		const second = start("elect", "boiler", "cellar");
+		await Promise.all(first.map((each) => each.stop()));
+		await Promise.all([...second, ...observer].map((each) => each.until("cellar\n")));
+		for (const pair of [first, second, observer]) assert.equal(...(outputs(pair) as [string, string]));
 	});
 });
