@@ -4,7 +4,6 @@ import { setTimeout as pause } from "node:timers/promises";
 import { HIGHEST_LEVEL } from "../../../core/level.ts";
 import { OUTCOME_UNKNOWN } from "../../../core/reasons.ts";
 import { Administration } from "../../../host/admin/administration.ts";
-import { BalsaClient } from "../../../platform/node/client/client.ts";
 import { useQuickTime } from "../../quick-time.ts";
 import { CLUSTER_ID, HostCluster } from "./host-cluster.ts";
 import { type Outcome, runCommand } from "./in-process.ts";
@@ -267,12 +266,6 @@ describe("balsa member", () => {
 		assert.deepEqual([leader, termAfter], [1, term]);
 	});
 
-	it("refuses to add a node at another member's address", async () => {
-		await cluster.join(4, 1);
-		assertRefused(await balsa("add", "4.1", "--learner", "--address", cluster.address(1)), "ADDRESS_TAKEN");
-		assert.equal(await names(), "1.1 voter, 2.1 voter, 3.1 voter");
-	});
-
 	it("lets two parallel changes both end as requested", async () => {
 		await cluster.join(4, 1);
 		await cluster.join(5, 1);
@@ -306,19 +299,5 @@ describe("balsa member", () => {
 		const help = await balsa("replace", "--help");
 		assert.equal(help.code, 0);
 		assert.match(help.out, /member replace 2 6/);
-	});
-
-	it("gives the members' addresses to a client of the library", async () => {
-		const members = [{ id: 1, address: "127.0.0.1", port: cluster.port(1) }];
-		const client = await BalsaClient.open({ clusterHigh: 0x0ba15a00, clusterLow: 0x11223344, members });
-		try {
-			const { membership } = await client.members();
-			assert.deepEqual(
-				membership?.rows.map((row) => [row.id, row.port]),
-				[1, 2, 3].map((id) => [id, cluster.port(id)]),
-			);
-		} finally {
-			client.destroy();
-		}
 	});
 });

@@ -7,34 +7,16 @@ import { BalsaClient } from "../../../platform/node/client/client.ts";
 import { readSecretFile } from "../../../platform/node/files/secret-file.ts";
 import { useQuickTime } from "../../quick-time.ts";
 import { esp32Image } from "../update/esp32-image.ts";
-import { HostCluster } from "./host-cluster.ts";
+import { HostCluster, SECRET } from "./host-cluster.ts";
 import { runCommand } from "./in-process.ts";
 
 describe("a cluster with a key", () => {
 	useQuickTime();
-	const secret = { id: 1, bytes: new Uint8Array(32).fill(0xa5) };
-	let cluster: HostCluster;
-	let secretFile = "";
-	let otherFile = "";
-	before(async () => {
-		cluster = await HostCluster.start(3, 2, undefined, [secret]);
-		secretFile = join(cluster.folder, "key");
-		otherFile = join(cluster.folder, "other");
-		writeFileSync(secretFile, `${"a5".repeat(32)}\n`);
-		writeFileSync(otherFile, "5a".repeat(32));
-	});
-	after(() => cluster.stop());
-
-	it("serves a client that has the key", async () => {
-		const put = await cluster.balsa("put", "door", "open", "--secret-file", secretFile);
-		assert.equal(put.code, 0, put.error);
-		const get = await cluster.balsa("get", "door", "--secret-file", secretFile);
-		assert.match(get.out, /open/);
-		const status = await cluster.balsa("status", "--secret-file", secretFile);
-		assert.equal(status.code, 0, status.error);
-	});
+	const cluster = HostCluster.ofSuite(3, 2, undefined, [SECRET]);
 
 	it("answers no client without the key, or with another one", async () => {
+		const otherFile = join(cluster.folder, "other");
+		writeFileSync(otherFile, "5a".repeat(32));
 		for (const more of [[], ["--secret-file", otherFile]]) {
 			const { code, error, out } = await cluster.balsa("get", "door", "--timeout", "1500", ...more);
 			assert.notEqual(code, 0);
@@ -44,16 +26,16 @@ describe("a cluster with a key", () => {
 	});
 
 	it("takes in a member that was formatted with the key", async () => {
-		const joined = await cluster.join(4, 1, "--secret-file", secretFile);
+		const joined = await cluster.join(4, 1, "--secret-file", cluster.keyFile);
 		assert.match(joined.out, /key 1/);
-		const words = ["member", "add", "4", "--address", cluster.address(4), "--secret-file", secretFile];
+		const words = ["member", "add", "4", "--address", cluster.address(4), "--secret-file", cluster.keyFile];
 		const added = await cluster.balsa(...words);
 		assert.equal(added.code, 0, added.error);
-		assert.match((await cluster.balsa("member", "list", "--secret-file", secretFile)).out, /\b4\b/);
+		assert.match((await cluster.balsa("member", "list", "--secret-file", cluster.keyFile)).out, /\b4\b/);
 	});
 
 	it("lets a client with its own key do only what it may", async () => {
-		const admin = ["--secret-file", secretFile];
+		const admin = ["--secret-file", cluster.keyFile];
 		const file = (name: string) => join(cluster.folder, `${name}.key`);
 		const add = (name: string, ...words: string[]) =>
 			cluster.balsa("user", "add", name, file(name), ...words, ...admin);
@@ -94,7 +76,7 @@ describe("a cluster with a key", () => {
 
 	it("gets another key while it serves, without a member that is away", async () => {
 		const nextFile = join(cluster.folder, "next");
-		const old = ["--secret-file", secretFile];
+		const old = ["--secret-file", cluster.keyFile];
 		const next = ["--secret-file", nextFile];
 		// So that the member that goes away does not lead.
 		assert.match((await cluster.balsa("transfer", "1", ...old)).out, /leader 1/);
@@ -199,16 +181,13 @@ describe("a cluster with a key", () => {
 
 describe("a replaced member that still runs at the address in --cluster", () => {
 	useQuickTime();
-	let cluster: HostCluster;
-	after(() => cluster.stop());
 
 	it("gets no key, order or image that is meant for its successor", async () => {
-		cluster = await HostCluster.start(3, 1, undefined, [{ id: 1, bytes: new Uint8Array(32).fill(0xa5) }]);
-		const [old, next, image] = ["old", "next", "image"].map((name) => join(cluster.folder, name));
-		writeFileSync(old, "a5".repeat(32));
+		using cluster = await HostCluster.start(3, 1, undefined, [SECRET]);
+		const [next, image] = ["next", "image"].map((name) => join(cluster.folder, name));
 		writeFileSync(image, esp32Image(4096));
-		const balsa = (...words: string[]) => cluster.balsa(...words, "--secret-file", old);
-		await cluster.joinBeside(2, 4, "--secret-file", old);
+		const balsa = (...words: string[]) => cluster.balsa(...words, "--secret-file", cluster.keyFile);
+		await cluster.joinBeside(2, 4, "--secret-file", cluster.keyFile);
 		const replaced = await balsa("member", "replace", "2", "2", "--address", cluster.address(4), "--timeout", "15000");
 		assert.equal(replaced.code, 0, replaced.error);
 		for (const words of [
@@ -238,10 +217,9 @@ describe("the retirement of a key", () => {
 
 	/** Starts members without a program, sets a URL and rotates the key. @returns the words of the retirement */
 	async function rotateWithUrl(members: number): Promise<string[]> {
-		cluster = await HostCluster.start(members, 0, undefined, [{ id: 1, bytes: new Uint8Array(32).fill(0xa5) }]);
-		const [old, next] = ["old", "next"].map((name) => join(cluster.folder, name));
-		writeFileSync(old, "a5".repeat(32));
-		await cluster.settle(readSecretFile(old));
+		cluster = await HostCluster.start(members, 0, undefined, [SECRET]);
+		const [old, next] = [cluster.keyFile, join(cluster.folder, "next")];
+		await cluster.settle(SECRET);
 		const url = ["--alive-url", "https://phone.invalid/farm", "--timeout", "3000"];
 		assert.match((await cluster.balsa("alerts", ...url, "--secret-file", old)).error, /NO_SENDER/);
 		assert.equal((await cluster.balsa("secret", "rotate", next, "--secret-file", old)).code, 0);

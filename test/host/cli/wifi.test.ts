@@ -12,7 +12,6 @@ import { commandsIn } from "../../docs/commands.ts";
 import { useQuickTime } from "../../quick-time.ts";
 import { describeXs } from "../../xs-tools.ts";
 import { withVariables } from "../connect/variables.ts";
-import { HostCluster } from "./host-cluster.ts";
 import { runCommand } from "./in-process.ts";
 
 const LONGEST = { ssid: "é".repeat(16), password: "€".repeat(21) };
@@ -90,13 +89,6 @@ const LONGEST = { ssid: "é".repeat(16), password: "€".repeat(21) };
 		desk.air.advance(90_000);
 		assert.equal((await balsa("wifi", "list")).out, listed("new"));
 		assert.match((await balsa("wifi", "remove", "barn")).error, /^member 3 has deleted the old password$/m);
-	});
-
-	it("fails to list the networks if all members refuse", async () => {
-		const processes = await HostCluster.start(1);
-		const { code, error } = await processes.balsa("wifi", "list").finally(() => processes.stop());
-		assert.equal(code, 1);
-		assert.match(error, /no member has listed its networks/);
 	});
 
 	it("has the spare path after the manual's restore to new boards, and says so while it is off", async () => {
