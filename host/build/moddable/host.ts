@@ -24,7 +24,7 @@ const CIPHER = [
 ];
 
 /**
- * The program may call the global functions `print` and `used`.
+ * The program may call the global function `print`.
  * @param entry the path of the TypeScript file whose default export is called
  * @returns the program's path
  * @throws BuildFailed also for a release of the SDK that is not checked

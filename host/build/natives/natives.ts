@@ -32,8 +32,6 @@ export interface Natives {
 	readonly c: string;
 	/** Titles of the translated functions. */
 	readonly translated: readonly string[];
-	/** For each of them: its offset in the compact code. */
-	readonly offsets: readonly number[];
 	/** The names of the functions of the top level that only compact code calls. They have no native. */
 	readonly unseen: readonly string[];
 	/** The chosen functions that stay with the engine's interpreter, each with the reason. */
@@ -277,7 +275,6 @@ export function translateToNatives(
 		install,
 		c,
 		translated: own.map(({ title }) => title),
-		offsets: own.map((each) => offsets.get(placeOf(each)) as number),
 		unseen,
 		refused,
 	};

@@ -23,20 +23,11 @@ void fxAbort(xsMachine* the, int status)
 
 static void print(xsMachine* the) { puts(xsmcToString(xsArg(0))); }
 
-/* Returns the slots or the bytes of chunks in use. It ends all collections, so these counts only grow. */
-static void used(xsMachine* the)
-{
-	xsEnableGarbageCollection(0);
-	xsmcSetNumber(xsResult, xsmcToBoolean(xsArg(0)) ? the->currentChunksSize : the->currentHeapCount);
-}
-
 static void callMain(xsMachine* the)
 {
 	xsmcVars(1);
 	xsVar(0) = xsNewHostFunction(print, 1);
 	xsmcSet(xsGlobal, xsID_print, xsVar(0));
-	xsVar(0) = xsNewHostFunction(used, 1);
-	xsmcSet(xsGlobal, xsID("used"), xsVar(0));
 	xsVar(0) = xsAwaitImport("main", XS_IMPORT_DEFAULT);
 	xsCallFunction0(xsVar(0), xsUndefined);
 }
