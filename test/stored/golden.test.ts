@@ -72,7 +72,8 @@ for (const golden of Golden.all())
 			it(`restores every key, revision and lease of the backup ${name}, at the base level or above`, async () => {
 				const words = ["restore", golden.path(name), "--peers", PEERS, "--data", scratch.folder];
 				// On a later day, the values with a lease would have expired.
-				const clock = mock.method(Date, "now", () => Date.parse(readBackup(golden.bytes(name), name).taken));
+				const takenMs = Date.parse(readBackup(golden.bytes(name), name).taken);
+				const clock = mock.method(Date, "now", () => takenMs);
 				const { code, error } = await runCommand([...words, "--secret-file", key("second")]).finally(() =>
 					clock.mock.restore(),
 				);
