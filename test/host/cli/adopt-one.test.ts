@@ -11,7 +11,6 @@ import { readSecretFile } from "../../../platform/node/files/secret-file.ts";
 import { bridge } from "../../../scripts/harness/esp32/bridge.ts";
 import { Desk } from "../../../scripts/harness/esp32/desk.ts";
 import { commandsIn } from "../../docs/commands.ts";
-import { useQuickTime } from "../../quick-time.ts";
 import { describeXs } from "../../xs-tools.ts";
 import { runCommand } from "./in-process.ts";
 
@@ -26,7 +25,6 @@ function sense(cluster: Cluster): void {
 
 // Only Linux has more than one loopback address.
 (process.platform === "linux" ? describeXs : describe.skip)("balsa adopt for a running cluster", () => {
-	useQuickTime();
 	let desk: Desk;
 	let sockets: Socket[];
 	let cluster: string[];
@@ -193,7 +191,8 @@ function sense(cluster: Cluster): void {
 		const { chip } = desk.cables[2];
 		chip.flash.bytes.fill(0xff);
 		chip.boot();
-		assert.equal((await adoptOne(3, "--replace", "3", "--spare-channel", "6")).code, 0);
+		const { code, error } = await adoptOne(3, "--replace", "3", "--spare-channel", "6");
+		assert.equal(code, 0, error);
 		const [first] = JSON.parse(await statusAfter(5000, "--json"));
 		assert.deepEqual([first.sparePath, first.problems], [{ channel: 6, reaches: [2, 3], misses: [4] }, []]);
 		chip.radio.espNow.hasNoMemory = true;

@@ -5,12 +5,10 @@ import { type Adoption, adopt } from "../../../host/cli/boards/adopt/adopt.ts";
 import { makeSecretFile } from "../../../platform/node/files/secret-file.ts";
 import { Desk } from "../../../scripts/harness/esp32/desk.ts";
 import { setUp } from "../../../scripts/harness/esp32/set-up.ts";
-import { useQuickTime } from "../../quick-time.ts";
 import { describeXs } from "../../xs-tools.ts";
 import { runCommand } from "./in-process.ts";
 
 describeXs("balsa adopt", () => {
-	useQuickTime();
 	let desk: Desk;
 	beforeEach(async () => {
 		desk = await Desk.open(3);

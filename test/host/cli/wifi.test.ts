@@ -9,7 +9,6 @@ import { bridge } from "../../../scripts/harness/esp32/bridge.ts";
 import { Desk } from "../../../scripts/harness/esp32/desk.ts";
 import { blocksOf } from "../../boards/blocks.ts";
 import { commandsIn } from "../../docs/commands.ts";
-import { useQuickTime } from "../../quick-time.ts";
 import { describeXs } from "../../xs-tools.ts";
 import { withVariables } from "../connect/variables.ts";
 import { runCommand } from "./in-process.ts";
@@ -18,7 +17,6 @@ const LONGEST = { ssid: "é".repeat(16), password: "€".repeat(21) };
 
 // Only Linux has more than one loopback address.
 (process.platform === "linux" ? describeXs : describe.skip)("the Wi-Fi of a new project's boards", () => {
-	useQuickTime();
 	let desk: Desk;
 	let sockets: Socket[];
 	let cluster: string[];
