@@ -1,11 +1,11 @@
 /** A real board boots from a built image: its console, network, flash and memory, and its behaviour on errors. */
 import assert from "node:assert/strict";
-import { closeSync, ftruncateSync, mkdtempSync, openSync, readSync, rmSync, writeSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { closeSync, ftruncateSync, openSync, readSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import { buildBoard } from "../../../host/build/emulated/build.ts";
 import { EmulatedBoard } from "../../../host/build/emulated/emulator.ts";
 import { BOARD_MEMORY, POOLS_BYTES_MAX, SLOT_BYTES } from "../../../host/build/toolchain/memory.ts";
+import { suiteFolder } from "../../folders.ts";
 import { describeXs } from "../../xs-tools.ts";
 import { Peer } from "./peer.ts";
 import { ECHO, ERASE, EXIT, FREEZE, HANG, MEASURE, OVERFLOW, RAISE, READ, RECURSE, THROW } from "./probe.ts";
@@ -22,8 +22,7 @@ const WATCHDOG_MS = 60_000;
 const command = (...bytes: number[]): Uint8Array => Uint8Array.from(bytes);
 
 describeXs("a board under QEMU", () => {
-	const folder = mkdtempSync(join(tmpdir(), "balsa-board-"));
-	const flash = join(folder, "flash");
+	const flash = join(suiteFolder(), "flash");
 	let elf: string;
 	let peer: Peer;
 	let board: EmulatedBoard;
@@ -37,8 +36,7 @@ describeXs("a board under QEMU", () => {
 		writeSync(file, Buffer.alloc(PARTITION_BYTES, 0xff), 0, PARTITION_BYTES, 0);
 		ftruncateSync(file, FLASH_BYTES);
 		closeSync(file);
-		peer = new Peer();
-		await peer.listen();
+		peer = await Peer.listen();
 		board = new EmulatedBoard({ elf, flash, network: peer.path, id: BOARD });
 		await board.waitFor(/^hello from 7$/m, SOON_MS);
 	});
@@ -47,8 +45,6 @@ describeXs("a board under QEMU", () => {
 		await board.kill();
 		peer.close();
 	});
-
-	after(() => rmSync(folder, { recursive: true, force: true }));
 
 	async function ask(...bytes: number[]): Promise<Buffer> {
 		peer.send(BOARD, command(...bytes));
