@@ -2,8 +2,7 @@
 
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync, mkdirSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { Ajv } from "ajv";
@@ -19,6 +18,7 @@ import { PROCESS_INPUT } from "../host/terminal/input.ts";
 import { ROOT } from "./docs/references.ts";
 import { ServedCluster } from "./host/gateway/served-cluster.ts";
 import { useQuickTime } from "./quick-time.ts";
+import { Scratch } from "./stored/golden.ts";
 
 const UNPACKED = join(ROOT, "build/prometheus/usr/bin/promtool");
 const PROMTOOL = existsSync(UNPACKED) ? UNPACKED : "promtool";
@@ -96,6 +96,7 @@ function ruleTest(gateways: number, members: string, elections: number, alerts: 
 
 describe("ops/", () => {
 	useQuickTime();
+	const scratch = new Scratch();
 	let metrics = "";
 	before(async () => {
 		const served = await ServedCluster.start();
@@ -118,11 +119,8 @@ describe("ops/", () => {
 		promtool(["check", "config", "prometheus.yml"]);
 		promtool(["test", "rules", "alerts-test.yml"]);
 		const rules = queries().map((expr, at) => ({ record: `query${at}`, expr }));
-		const folder = mkdtempSync(join(tmpdir(), "balsa-"));
-		const file = join(folder, "dashboard.yml");
-		writeFileSync(file, JSON.stringify({ groups: [{ name: "dashboard", rules }] }));
+		const file = scratch.write("dashboard.yml", JSON.stringify({ groups: [{ name: "dashboard", rules }] }));
 		promtool(["check", "rules", file]);
-		rmSync(folder, { recursive: true });
 	});
 
 	withPromtool("counts each voter and each election once, however many gateways and learners there are", () => {
@@ -131,14 +129,8 @@ describe("ops/", () => {
 			...["vvV", "vvvVV", "vvVll", "vvl"].map((members) => ruleTest(gateways, members, 0, ["BalsaNoReserve"])),
 			ruleTest(gateways, "vvv", 4, ["BalsaLeaderMovesOften"]),
 		]);
-		const folder = mkdtempSync(join(tmpdir(), "balsa-"));
-		const file = join(folder, "members.yml");
-		writeFileSync(file, JSON.stringify({ rule_files: [join(ROOT, "ops/alerts.yml")], tests }));
-		try {
-			promtool(["test", "rules", file]);
-		} finally {
-			rmSync(folder, { recursive: true });
-		}
+		const file = scratch.write("members.yml", JSON.stringify({ rule_files: [join(ROOT, "ops/alerts.yml")], tests }));
+		promtool(["test", "rules", file]);
 	});
 
 	it("keeps the files that its steps write out of a commit (needs git)", () => {
@@ -182,11 +174,10 @@ describe("ops/", () => {
 	});
 
 	it("installs the package of this release, also beside an earlier and a later one", () => {
-		const folder = mkdtempSync(join(tmpdir(), "balsa-"));
+		const { folder } = scratch;
 		mkdirSync(join(folder, "build"));
-		writeFileSync(join(folder, "package.json"), '{ "version": "0.9.0" }');
-		for (const version of ["0.8.0", "0.9.0", "0.9.1"])
-			writeFileSync(join(folder, `build/balsa-${version}.tgz`), version);
+		scratch.write("package.json", '{ "version": "0.9.0" }');
+		for (const version of ["0.8.0", "0.9.0", "0.9.1"]) scratch.write(`build/balsa-${version}.tgz`, version);
 		// A shell stands in for the engine, up to the installation. It prints what npm would get.
 		const steps =
 			read("Dockerfile")
@@ -194,21 +185,23 @@ describe("ops/", () => {
 				.match(/^(COPY .*|RUN npm [^&\n]*)/gm) ?? [];
 		const engine = ['COPY() { for last; do :; done; mkdir -p "$last"; cp "$@"; }', 'RUN() { shift 4; cat "$@"; }'];
 		const { stdout } = spawnSync("sh", ["-ec", [...engine, ...steps].join("\n")], { cwd: folder, encoding: "utf8" });
-		rmSync(folder, { recursive: true });
 		assert.equal(stdout, "0.9.0");
 	});
 
 	withSystemd("has units in which systemd finds no fault", () => {
-		const folder = mkdtempSync(join(tmpdir(), "balsa-"));
 		const faultsOf = (unit: string) => {
-			writeFileSync(join(folder, "balsa@.service"), unit);
-			const { status, stderr } = analyze("verify", "--man=no", "--recursive-errors=no", `${folder}/balsa@4.service`);
+			scratch.write("balsa@.service", unit);
+			const { status, stderr } = analyze(
+				"verify",
+				"--man=no",
+				"--recursive-errors=no",
+				scratch.path("balsa@4.service"),
+			);
 			return status === 0 ? "" : stderr || "no message";
 		};
 		const unit = read("balsa@.service");
 		for (const name of UNITS) assert.equal(faultsOf(read(name)), "", name);
 		assert.match(faultsOf(unit.replace("Restart=", "Restrat=")), /Restrat/);
-		rmSync(folder, { recursive: true });
 	});
 
 	it("has a compose file that fits the schema of Compose", () => {

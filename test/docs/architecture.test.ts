@@ -1,11 +1,9 @@
 import assert from "node:assert/strict";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { ROOT, rowsOf } from "./references.ts";
+import { page, ROOT, rowsOf } from "./references.ts";
 
-const [, RULES] = readFileSync(join(ROOT, "docs/internals/architecture.md"), "utf8").split(
-	"## Where a rule of the paper stands",
-);
+const [, RULES] = page("internals/architecture.md").split("## Where a rule of the paper stands");
 
 /** @returns whether a source declares a function or a method of this name, rather than calls it */
 function declares(source: string, name: string): boolean {

@@ -1,12 +1,12 @@
 /** Runs every `@example` in the docstrings of the modules for boards, and of balsa/testing. */
 import assert from "node:assert/strict";
-import { copyFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { copyFileSync, globSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { readEntities } from "../../host/entities/entities-file.ts";
 import { Boards } from "../../host/exports/testing.ts";
 import { partsOf } from "../../scripts/build/reference/docstring.ts";
+import { suiteFolder } from "../folders.ts";
 import { blocksOf, page, ROOT } from "./references.ts";
 
 const END = "the example has ended";
@@ -29,23 +29,20 @@ await boards.until(() => boards.high(4).length === 1);`;
 
 /** @returns the examples in the sources of a folder, each named by its file and the declaration below it */
 function examplesIn(folder: string): { title: string; code: string }[] {
-	const names = readdirSync(join(ROOT, folder), { recursive: true, encoding: "utf8" });
-	return names
-		.filter((name) => name.endsWith(".ts"))
-		.flatMap((name) => {
-			const docstrings = readFileSync(join(ROOT, folder, name), "utf8").matchAll(/\/\*(\*.*?)\*\/\s*([\w ]*)/gs);
-			return [...docstrings].flatMap(([, docstring, declaration]) =>
-				partsOf(docstring.replace(/^[ \t]*\* ?/gm, ""))
-					.tags.filter((tag) => tag.name === "example")
-					.map(({ text }) => ({ title: `${name}: ${declaration.trim()}`, code: text })),
-			);
-		});
+	return globSync("**/*.ts", { cwd: join(ROOT, folder) }).flatMap((name) => {
+		const docstrings = readFileSync(join(ROOT, folder, name), "utf8").matchAll(/\/\*(\*.*?)\*\/\s*([\w ]*)/gs);
+		return [...docstrings].flatMap(([, docstring, declaration]) =>
+			partsOf(docstring.replace(/^[ \t]*\* ?/gm, ""))
+				.tags.filter((tag) => tag.name === "example")
+				.map(({ text }) => ({ title: `${name}: ${declaration.trim()}`, code: text })),
+		);
+	});
 }
 
 describe("the examples in docstrings", () => {
 	const [programs, tests] = ["application", "host/testing"].map(examplesIn);
 	programs.push(...examplesIn("host/exports").filter(({ title }) => /^(alerts|page)\.ts/.test(title)));
-	let folder: string;
+	const folder = suiteFolder();
 	let files = 0;
 
 	function write(text: string): string {
@@ -60,7 +57,6 @@ describe("the examples in docstrings", () => {
 	}
 
 	before(() => {
-		folder = mkdtempSync(join(tmpdir(), "balsa-examples-"));
 		// The guide is written for a new project. test/host/cli/quick/new.test.ts checks that this is its manifest.
 		const [, shown] = /```json\n(.*?)```/s.exec(page("application.md")) ?? assert.fail();
 		writeFileSync(join(folder, "manifest.json"), shown);
@@ -68,7 +64,6 @@ describe("the examples in docstrings", () => {
 		const counter = readFileSync(join(ROOT, "examples/counter.ts"), "utf8");
 		writeFileSync(join(folder, "counter.ts"), counter.replace("balsa/core", join(ROOT, "host/exports/core.ts")));
 	});
-	after(() => rmSync(folder, { recursive: true }));
 
 	it("are found", () => assert.ok(programs.length >= 20 && tests.length >= 10));
 

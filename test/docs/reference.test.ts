@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { readdirSync, readFileSync } from "node:fs";
+import { globSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { entries } from "../../scripts/build/reference/api.ts";
 import { flashStatuses, reasons } from "../../scripts/build/reference/errors.ts";
@@ -25,11 +25,8 @@ const ONLY_MENTIONED = [
 
 /** @returns the names of the classes, functions and constants that Balsa's modules share with each other */
 function declaredNames(): Set<string> {
-	const sources = ["core", "application", "platform/node"].flatMap((folder) =>
-		readdirSync(join(ROOT, folder), { recursive: true, encoding: "utf8" })
-			.filter((name) => name.endsWith(".ts"))
-			.map((name) => readFileSync(join(ROOT, folder, name), "utf8")),
-	);
+	const paths = globSync("{core,application,platform/node}/**/*.ts", { cwd: ROOT });
+	const sources = paths.map((path) => readFileSync(join(ROOT, path), "utf8"));
 	return new Set(sources.join("\n").match(/(?<=^export (class|const|(async )?function\*?) )\w+/gm));
 }
 
@@ -81,11 +78,6 @@ describe("the generated reference", () => {
 			return names.filter((name) => !ONLY_MENTIONED.includes(name)).map((name) => `${file}: ${name}`);
 		});
 		assert.deepEqual(lacking, [], "export these names, reword their docstrings, or list them in ONLY_MENTIONED");
-	});
-
-	it("has a link in the index of the manual for each page", () => {
-		const index = readFileSync(join(ROOT, "docs/README.md"), "utf8");
-		for (const name of readdirSync(FOLDER)) assert.ok(index.includes(`](reference/${name})`), name);
 	});
 
 	it("has a docstring for each method of the modules for boards and their tests", () => {

@@ -128,6 +128,8 @@ describe("the modules of examples/drivers", () => {
 			};
 		}
 
+		const answeringAtOnce = (direction?: number) => answering((request) => reply(request), direction);
+
 		it("finds a reply behind an echo, between zero bytes, and behind another device's frame", async () => {
 			const answer = (request: number[]) => [...request, ...reply([2, 4], [1, 2, 3, 4]), 0, ...reply(request), 0];
 			assert.deepEqual(await (await start(ONE, VALUES, answering(answer))).seen(9000), ["1500"]);
@@ -228,24 +230,15 @@ describe("the modules of examples/drivers", () => {
 		it("writes a request at once", async () => {
 			const code = `import Serial from "embedded:io/serial"; let writes = 0; const { write } = Serial.prototype;
 				Serial.prototype.write = function (data) { writes++; write.call(this, data); }; ${ONE}`;
-			assert.equal(
-				await (
-					await start(
-						code,
-						"writes",
-						answering((request) => reply(request)),
-					)
-				).shown(500),
-				"1",
-			);
+			const { shown } = await start(code, "writes", answeringAtOnce());
+			assert.equal(await shown(500), "1");
 		});
 
 		for (const baud of [1200, 9600, 38_400, 115_200])
 			it(`holds the direction pin for a request at ${baud} baud`, async () => {
 				// Another driver blocks in the same turn.
 				const code = `Timer.repeat(() => Timer.delay(30), 1); ${ONE.replace("23", `23, direction: 21, baud: ${baud}`)}`;
-				const wire = answering((request) => reply(request), 21);
-				assert.equal(await (await start(code, VALUES, wire)).shown(9000), "1500");
+				assert.equal(await (await start(code, VALUES, answeringAtOnce(21))).shown(9000), "1500");
 			});
 
 		it("frees the line within the 1.75 ms after which a fast device may answer", async () => {
@@ -255,15 +248,8 @@ describe("the modules of examples/drivers", () => {
 					write.call(this, level);
 				};
 				${ONE.replace("23", "23, direction: 21, baud: 38400")}`;
-			const heldMs = Number(
-				await (
-					await start(
-						code,
-						"heldMs",
-						answering((request) => reply(request), 21),
-					)
-				).shown(500),
-			);
+			const { shown } = await start(code, "heldMs", answeringAtOnce(21));
+			const heldMs = Number(await shown(500));
 			const requestMs = 80_000 / 38_400;
 			assert.ok(heldMs > requestMs && heldMs < requestMs + 1.75, `${heldMs} ms`);
 		});

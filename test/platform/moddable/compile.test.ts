@@ -4,12 +4,12 @@
  */
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { globSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { chipOf } from "../../../host/build/moddable/chips.ts";
 import { ROOT } from "../../../host/paths.ts";
 import { RISCV_COMPILER, RISCV_FLAGS } from "../../../scripts/build/riscv.ts";
+import { suiteFolder } from "../../folders.ts";
 import { describeXs } from "../../xs-tools.ts";
 import { espHeaders } from "./esp-headers.ts";
 
@@ -43,11 +43,7 @@ const REACHED_BY_TICK = [
 const RISCV = [...RISCV_FLAGS, "-DLWIP_IPV6=1", "-idirafter", "/usr/include"];
 
 function filesOf(suffix: string): string[] {
-	return FOLDERS.flatMap((folder) =>
-		readdirSync(folder)
-			.filter((name) => name.endsWith(suffix))
-			.map((name) => join(folder, name)),
-	);
+	return FOLDERS.flatMap((folder) => globSync(`*${suffix}`, { cwd: folder }).map((name) => join(folder, name)));
 }
 
 /** @returns the compiler with the SDK's flags, and with those that Balsa adds for a chip */
@@ -73,11 +69,7 @@ function assertNatives(symbols: string): void {
 }
 
 describeXs("the C of an ESP32", () => {
-	let folder = "";
-	before(() => {
-		folder = mkdtempSync(join(tmpdir(), "balsa-esp32-"));
-	});
-	after(() => rmSync(folder, { recursive: true }));
+	const folder = suiteFolder();
 
 	/** @returns the symbols of the files, as nm lists them */
 	function compile(sdkconfig: readonly string[], suffix = ".c", [compiler, ...options]: string[] = ["gcc"]): string {

@@ -1,6 +1,6 @@
 /** The SDK links only the components of ESP-IDF that a manifest names, or that those components happen to need. */
 import assert from "node:assert/strict";
-import { readdirSync, readFileSync } from "node:fs";
+import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { ROOT } from "../../../host/paths.ts";
 
@@ -21,9 +21,8 @@ const declaredIn = (manifest: string): string[] =>
 
 describe("the manifests", () => {
 	it("declare each component of ESP-IDF whose headers Balsa's C includes", () => {
-		const uses = readdirSync(join(ROOT, "platform"), { recursive: true, encoding: "utf8" })
-			.filter((path) => /^(moddable|native)\/.*\.[ch]$/.test(path))
-			.flatMap((path) => componentsUsedBy(`platform/${path}`).map((component) => ({ path, component })));
+		const paths = globSync("platform/{moddable,native}/**/*.[ch]", { cwd: ROOT });
+		const uses = paths.flatMap((path) => componentsUsedBy(path).map((component) => ({ path, component })));
 		assert.ok(uses.length > 0);
 		const [library, alerts] = [
 			"firmware/manifests/manifest-library.json",

@@ -1,24 +1,18 @@
 /** Tests inside XS must not pass if one of them fails or never ends. */
 import assert from "node:assert/strict";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempDisposableSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { BUILD, ROOT } from "../../../host/paths.ts";
 import { runOnXs } from "../../../scripts/harness/run-on-xs.ts";
 import { describeXs } from "../../xs-tools.ts";
 
 describeXs("tests inside XS", () => {
-	let folder: string;
-
-	before(() => {
-		folder = mkdtempSync(join(BUILD, "test-"));
-	});
-	after(() => rmSync(folder, { recursive: true, force: true }));
-
-	function run(body: string, target: "host" | "board") {
-		const path = join(folder, "sample.xs.ts");
-		const harness = relative(folder, join(ROOT, "test/xs/harness"));
+	async function run(body: string, target: "host" | "board") {
+		using folder = mkdtempDisposableSync(join(BUILD, "test-"));
+		const path = join(folder.path, "sample.xs.ts");
+		const harness = relative(folder.path, join(ROOT, "test/xs/harness"));
 		writeFileSync(path, `import { describe, equal, it, throws } from ${JSON.stringify(harness)};\n${body}\n`);
-		return runOnXs({ tests: [path], target, name: "test-sample" });
+		return await runOnXs({ tests: [path], target, name: "test-sample" });
 	}
 
 	for (const target of ["host", "board"] as const) {

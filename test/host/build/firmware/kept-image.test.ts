@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { keptImage } from "../../../../host/build/emulated/kept-image.ts";
+import { temporaryFolder } from "../../../folders.ts";
 import { describeXs } from "../../../xs-tools.ts";
 
 describeXs("a board's image", () => {
 	it("is built again only if a source, an option or the image itself has changed", async () => {
-		const folder = mkdtempSync(join(tmpdir(), "balsa-image-"));
-		const [image, sources] = [join(folder, "image"), join(folder, "sources")];
+		using folder = temporaryFolder();
+		const [image, sources] = [join(folder.path, "image"), join(folder.path, "sources")];
 		let builds = 0;
 		const build = async () => {
 			writeFileSync(image, "built");
@@ -27,6 +27,5 @@ describeXs("a board's image", () => {
 			assert.deepEqual([await kept(), await kept()], [`build ${at + 1}`, `build ${at + 1}`]);
 		}
 		assert.equal(await kept(true), "build 5");
-		rmSync(folder, { recursive: true });
 	});
 });

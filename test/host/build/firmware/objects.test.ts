@@ -1,6 +1,6 @@
 /** Objects and programs of the build are those of the sources as they are now. */
 import assert from "node:assert/strict";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempDisposableSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { HOST_COMPILER } from "../../../../host/build/toolchain/engine.ts";
 import { compileObjects, linkTool } from "../../../../host/build/toolchain/objects.ts";
@@ -9,21 +9,16 @@ import { run } from "../../../../host/system/process.ts";
 import { describeXs } from "../../../xs-tools.ts";
 
 describeXs("a program of the build", () => {
-	let folder: string;
 	const made = new Set<string>();
 
-	before(() => {
-		mkdirSync(BUILD, { recursive: true });
-		folder = mkdtempSync(join(BUILD, "tool-"));
-	});
-
 	after(() => {
-		rmSync(folder, { recursive: true, force: true });
 		for (const path of made) rmSync(path);
 	});
 
 	it("follows its source back to an earlier state", async () => {
-		const source = join(folder, "tool.c");
+		mkdirSync(BUILD, { recursive: true });
+		using folder = mkdtempDisposableSync(join(BUILD, "tool-"));
+		const source = join(folder.path, "tool.c");
 		const codes: (number | null)[] = [];
 		for (const code of [3, 4, 3]) {
 			writeFileSync(source, `int main(void) { return ${code}; }\n`);

@@ -1,7 +1,6 @@
 /** The modules that come with a manifest of their own. */
 import assert from "node:assert/strict";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { writeCompleted } from "../../../../host/build/completion/completed.ts";
 import { needsOf } from "../../../../host/build/completion/needs.ts";
@@ -13,16 +12,15 @@ import { readManifest } from "../../../../host/build/moddable/manifest.ts";
 import { mergeSdkconfig } from "../../../../host/build/moddable/sdkconfig.ts";
 import { ROOT } from "../../../../host/paths.ts";
 import { Boards } from "../../../../host/testing/boards.ts";
+import { suiteFolder } from "../../../folders.ts";
 
 const SUMP = join(ROOT, "examples/sump/manifest.json");
 
 describe("a program with balsa/alerts", () => {
-	let folder = "";
+	const folder = suiteFolder();
 	before(() => {
-		folder = mkdtempSync(join(tmpdir(), "balsa-extras-"));
 		writeFileSync(join(folder, "main.js"), 'import { sendAlerts } from "balsa/alerts";\nexport default sendAlerts;');
 	});
-	after(() => rmSync(folder, { recursive: true }));
 
 	function manifest(...names: string[]): string {
 		const include = names.map((name) => join(ROOT, `firmware/manifests/manifest-${name}.json`));

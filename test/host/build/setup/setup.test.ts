@@ -15,16 +15,8 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
-import { pathToFileURL } from "node:url";
+import { vendor } from "../../../../host/build/setup/vendor.mjs";
 import { ROOT } from "../../../../host/paths.ts";
-
-interface Vendor {
-	vendor(build: string, part: object): void;
-}
-
-/** Loads a module of the set-up, which is plain JavaScript; the caller names the functions that it uses. */
-const load = <Module>(name: string): Promise<Module> =>
-	import(pathToFileURL(join(ROOT, "host/build/setup", name)).href);
 
 const FOLDERS = (process.env["PATH"] ?? "").split(delimiter);
 
@@ -293,8 +285,7 @@ describe("setup", () => {
 			};
 		}
 
-		it("are fetched once, and again when the pinned archive changes", async () => {
-			const { vendor } = await load<Vendor>("vendor.mjs");
+		it("are fetched once, and again when the pinned archive changes", () => {
 			const one = part("one");
 			vendor(build(), one);
 			vendor(build(), { ...one, fetch: () => assert.fail("fetched again") });
@@ -303,8 +294,7 @@ describe("setup", () => {
 			assert.deepEqual(unpacked(), ["two"]);
 		});
 
-		it("are refused by name when their hash is wrong, and the old ones stay", async () => {
-			const { vendor } = await load<Vendor>("vendor.mjs");
+		it("are refused by name when their hash is wrong, and the old ones stay", () => {
 			vendor(build(), part("one"));
 			const other = part("two");
 			const wrong = { ...other, sha256: "0".repeat(64) };
@@ -312,8 +302,7 @@ describe("setup", () => {
 			assert.deepEqual(unpacked(), ["one"]);
 		});
 
-		it("come from the pinned commit of their repository if no archive has them (needs git)", async () => {
-			const { vendor } = await load<Vendor>("vendor.mjs");
+		it("come from the pinned commit of their repository if no archive has them (needs git)", () => {
 			const address = join(folder, "origin");
 			const author = ["-c", "user.name=test", "-c", "user.email=test@localhost", "-c", "commit.gpgsign=false"];
 			const git = (...words: string[]) =>
@@ -331,8 +320,7 @@ describe("setup", () => {
 			assert.equal(readFileSync(join(build(), "vendor/part/source"), "utf8"), "pinned");
 		});
 
-		it("may be copied there by hand if the archive cannot be reached", async () => {
-			const { vendor } = await load<Vendor>("vendor.mjs");
+		it("may be copied there by hand if the archive cannot be reached", () => {
 			mkdirSync(join(build(), "vendor/part/src"), { recursive: true });
 			vendor(build(), { ...part("one"), fetch: () => assert.fail("fetched") });
 			assert.deepEqual(unpacked(), ["src"]);

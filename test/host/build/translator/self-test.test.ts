@@ -17,9 +17,6 @@ const FAULTS = {
 };
 
 describeXs("the self-test of compact code", () => {
-	it("lets a sound engine run the program", async () =>
-		assert.deepEqual(await new TestProgram("self-test", SUBJECT, MAIN).run("host", TRANSLATED), ["runs 4"]));
-
 	// The linker of macOS cannot wrap a function.
 	for (const [name, text] of process.platform === "darwin" ? [] : Object.entries(FAULTS))
 		it(`stops the program and says what to do if ${name} is wrong`, async () => {

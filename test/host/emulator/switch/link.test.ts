@@ -43,11 +43,6 @@ describe("switch: one direction of one cable", () => {
 		return all;
 	}
 
-	it("delivers at once and in order without faults", () => {
-		const { send, arrived } = start({});
-		assert.deepEqual(sendAll(send, 100), arrived);
-	});
-
 	it("loses about the requested share, and counts it", () => {
 		const { link, send, arrived } = start({ lossPercent: 25 });
 		sendAll(send, 4000);
@@ -55,13 +50,12 @@ describe("switch: one direction of one cable", () => {
 		assert.equal(link.counters.lost, 4000 - arrived.length);
 	});
 
-	it("loses everything at 100 % and nothing at 0 %", () => {
+	it("loses everything at 100 %, and delivers at once and in order at 0 %", () => {
 		const { send, arrived, link } = start({ lossPercent: 100 });
 		sendAll(send, 1000);
 		assert.equal(arrived.length, 0);
 		link.faults.lossPercent = 0;
-		sendAll(send, 1000);
-		assert.equal(arrived.length, 1000);
+		assert.deepEqual(sendAll(send, 1000), arrived);
 	});
 
 	it("delivers nothing while it is cut", () => {

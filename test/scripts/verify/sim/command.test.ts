@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { applyEdits } from "../../../../scripts/verify/mutants/edit.ts";
 import type { Edit } from "../../../../scripts/verify/mutants/mutant.ts";
@@ -11,6 +10,7 @@ import { parse } from "../../../../scripts/verify/sim/command-line.ts";
 import { main } from "../../../../scripts/verify/sim/main.ts";
 import { propertyOf } from "../../../../scripts/verify/sim/property.ts";
 import { commandOf } from "../../../../sim/options/command.ts";
+import { temporaryFolder } from "../../../folders.ts";
 
 const ROOT = join(import.meta.dirname, "../../../..");
 const SOURCES = readSources("core", "sim");
@@ -69,9 +69,6 @@ function usage(...parameters: string[]): { code: number | null; said: string } {
 }
 
 describe("npm run sim", () => {
-	const folder = mkdtempSync(join(tmpdir(), "balsa-sim-"));
-	after(() => rmSync(folder, { recursive: true }));
-
 	it("gives the same result with any number of processes", async () => {
 		const one = await sim(["--seeds", "12", ...BRIEF, "--jobs", "1"]);
 		const three = await sim(["--seeds", "12", ...BRIEF, "--jobs", "3"]);
@@ -82,7 +79,8 @@ describe("npm run sim", () => {
 	});
 
 	it("writes the history of a seed, and prints each step", async () => {
-		const path = join(folder, "history.jsonl");
+		using folder = temporaryFolder();
+		const path = join(folder.path, "history.jsonl");
 		const { code, output } = await sim(["--seed", "7", "--verbose", "--history", path]);
 		assert.equal(code, 0, output);
 		assert.match(output, /node 1 {2}boots for the 1\. time/);
