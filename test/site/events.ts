@@ -207,8 +207,7 @@ function* factsOf(world: World, { all, network }: Boards): Generator<string> {
 		if (board.isOn) yield `${id} has power`;
 		if (board.isOn || !network.members.includes(board)) yield `NO_ANSWER ${id} may end`;
 		if (!health.works(id) || plan.alarms?.areOfHolder || sensors.length > 16) yield `${id} may forget`;
-		// A board of 0.8.0 takes the death of the unfit boards for the end of their common fault.
-		if (board.isOn ? !defects.isEvident(id) : plan.old) yield "JOB_FAULT 0 pump may end";
+		if (board.isOn && !defects.isEvident(id)) yield "JOB_FAULT 0 pump may end";
 		if (!defects.isEvident(id) || !network.members.includes(board)) yield `JOB_FAULT ${id} pump may end`;
 		for (const job of board.jobs.keys()) yield `${id} holds ${job}`;
 	}

@@ -16,11 +16,6 @@ export function takeoverMsOf({ plan }: World): number {
 	return SECOND * Math.max(plan.pump.seconds, 5) + THREE_ELECTIONS;
 }
 
-/** The last release lets other keys take the room of a job. */
-export function hasRoomForJobs({ plan }: World): boolean {
-	return plan.freeKeys === undefined || plan.old === undefined;
-}
-
 /** @returns how many members are unfit, or have been a moment ago */
 export function countUnproven({ defects, health, plan }: World): number {
 	return plan.watchdogMs ? health.members.filter(({ id }) => !defects.isProven(id)).length : 0;
@@ -39,7 +34,7 @@ const FIT_BOARD_WORKS: SitePromise = {
 		// A brown-out is the defect itself, and no excuse.
 		const hasMajority = health.isCalm || nowMs < defects.brownOutMs + BOOT_MS;
 		const fit = health.working.filter(({ id }) => !defects.of(id));
-		if (unproven === 0 || !needsWater || !hasMajority || fit.length === 0 || !hasRoomForJobs(world)) return;
+		if (unproven === 0 || !needsWater || !hasMajority || fit.length === 0) return;
 		const returnMs = fit.some(({ id }) => defects.isProven(id)) ? 0 : RETURN_MS;
 		for (const name of ["pump", "sump"] as const) {
 			const job = plan[name];

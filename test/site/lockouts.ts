@@ -4,7 +4,7 @@ import { powerCut, strike } from "../../host/testing/faults/kinds.ts";
 import { RETURN_MS } from "./defects.ts";
 import type { Dice } from "./dice.ts";
 import { FAULTS, victims } from "./faults.ts";
-import { hasRoomForJobs, takeoverMsOf } from "./fitness.ts";
+import { takeoverMsOf } from "./fitness.ts";
 import { type Images, NEW_IMAGES, OLD_IMAGE } from "./images.ts";
 import type { SitePromise } from "./judge.ts";
 import type { Operator } from "./operator.ts";
@@ -25,10 +25,9 @@ async function pulse({ stage, world }: Operator, what: "leak" | "reset", ...boar
 	await stage.boards.until(() => pulses.size === 0);
 }
 
-/** The last release loses a latch that follows a passing fault, so heat spares its boards. */
-function setHot({ sources, world }: Operator, board: Board, isHot: boolean): void {
+function setHot({ world }: Operator, board: Board, isHot: boolean): void {
 	const { hot } = world.mixer;
-	if (hot.has(board.id) === isHot || (isHot && board.sources !== sources)) return;
+	if (hot.has(board.id) === isHot) return;
 	world.note(`board ${board.id}: the mixer is ${isHot ? "too hot" : "cool"}`);
 	if (isHot) hot.add(board.id);
 	else hot.delete(board.id);
@@ -47,12 +46,7 @@ const leak: Event = async (operator, dice, board) => {
 	await pulse(operator, "leak", board);
 };
 
-/** The last release saves only the first reset of a boot at once, and a further one after its backoff. */
-const reset: Event = async (operator, _, board) => {
-	const { sources, stage } = operator;
-	await pulse(operator, "reset", board);
-	if (board.sources !== sources && !operator.world.images.get(board)?.isOnTrial) await stage.pass(BACKOFF_MS);
-};
+const reset: Event = (operator, _, board) => pulse(operator, "reset", board);
 
 const outage: Event = async ({ stage, world }, dice, board) => {
 	if (dice.chance(500)) await strike(stage, board, powerCut(board), dice.pick(500, 15_000));
@@ -76,7 +70,6 @@ const update: Event = async (operator, dice, board) => {
 		board.inside(({ host }) => host.firmware?.restart());
 		await stage.boards.until(() => board.boots > boots && board.runtime);
 	};
-	if (plan.old) setHot(operator, board, false);
 	world.note(`board ${id} gets image ${image}${image === OLD_IMAGE ? ", of the last release" : ""}`);
 	images.natives.begin(image, 1);
 	await stage.pass(dice.between(2000, 5000));
@@ -87,12 +80,10 @@ const update: Event = async (operator, dice, board) => {
 	// The command's look at the jobs lets them start.
 	board.inside((runtime) => runtime.jobReport());
 	await stage.pass(dice.below(9000));
-	// The last release does not note that a fault has begun on trial.
-	if (dice.chance(400)) await dice.pick(reset, images.isOld ? reset : leak)(operator, dice, board);
+	if (dice.chance(400)) await dice.pick(reset, leak)(operator, dice, board);
 	const end = dice.pick("keeps it", "keeps it", "keeps it", "refuses it", "loses its power");
 	world.note(`board ${id} has tried its image, and ${end}`);
 	if (end === "keeps it") return images.natives.confirm();
-	if (plan.old) setHot(operator, board, false);
 	if (end === "refuses it") await restart();
 	else board.powerOn();
 	if ((mixer.latchedMs.get(id) ?? 0) > trialMs) mixer.latchedMs.delete(id);
@@ -133,8 +124,8 @@ export async function lockouts(operator: Operator, dice: Dice): Promise<void> {
 		// The power may fail right after a latch or a reset.
 		await stage.pass(dice.pick(0, dice.below(8000)));
 	}
-	// A drained board remains the last standby. The last release knows no such thing.
-	const drained = dice.maybe(world.plan.old ? 0 : 300, dice.pick(...boards));
+	// A drained board remains the last standby.
+	const drained = dice.maybe(300, dice.pick(...boards));
 	if (drained) await victims(stage, dice, world).then(() => operator.balsa(["drain", drained.id]));
 	await tryEachBoard(operator, dice, boards);
 	if (drained) await operator.balsa(["drain", drained.id, "--end"]);
@@ -156,7 +147,7 @@ const RESET_RELEASES: SitePromise = {
 		"While a majority works, a board whose faults have passed or were reset can run its machine within two minutes and a takeover, also in a full store. No restart and no rollback brings a fault back.",
 	check(world, boards, judge) {
 		const { health, mixer, nowMs, plan } = world;
-		if (!plan.mixer || !health.isCalm || !hasRoomForJobs(world) || boards.high(PINS.mixer).length > 0) return;
+		if (!plan.mixer || !health.isCalm || boards.high(PINS.mixer).length > 0) return;
 		for (const { id } of health.working.filter((board) => mixer.isFit(board.id))) {
 			judge.allow(RETURN_MS + takeoverMsOf(world), `no mixer runs beside the fit board ${id}`);
 			mixer.awaitedMs = nowMs;

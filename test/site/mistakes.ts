@@ -4,7 +4,7 @@ import { cutOff, strike } from "../../host/testing/faults/kinds.ts";
 import type { Stage } from "../../host/testing/faults/stage.ts";
 import { BAD_MODE, MODE } from "./boiler.ts";
 import { FAULTS, type SiteFault, victims } from "./faults.ts";
-import { hasRoomForJobs, takeoverMsOf } from "./fitness.ts";
+import { takeoverMsOf } from "./fitness.ts";
 import type { SitePromise } from "./judge.ts";
 import { isNewsOwed, PATIENCE_MS } from "./owner.ts";
 import { wordsFor } from "./phone.ts";
@@ -169,7 +169,7 @@ const STANDBY_HEATS: SitePromise = {
 		"While a majority works and one board's loop runs, that loop heats within a round and a takeover. Each ended loop may cost a minute and a further takeover.",
 	check(world, boards, judge) {
 		const { boiler, health, nowMs, plan } = world;
-		if (!plan.boiler || boiler.mayBeOff || !health.isCalm || !hasRoomForJobs(world)) return;
+		if (!plan.boiler || boiler.mayBeOff || !health.isCalm) return;
 		const hasLoop = ({ id }: Board) => !boiler.ended.has(id);
 		if (!health.working.some(hasLoop) || boards.high(PINS.boiler).some(hasLoop)) return;
 		const { size } = boiler.ended;

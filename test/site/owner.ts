@@ -4,7 +4,7 @@ import { HOUR_MS } from "../../host/testing/faults/duration.ts";
 import type { Judge, SitePromise } from "./judge.ts";
 import { POSTS_A_DAY } from "./phone.ts";
 import { BEGINS_A_DAY, type Occurrence, type Sensor } from "./sensor.ts";
-import { isAllWell, isCrowded, isHastyOld, isListed, truthOf } from "./truth.ts";
+import { isAllWell, isCrowded, isListed, truthOf } from "./truth.ts";
 import { PINS, type World } from "./world.ts";
 
 const [SECOND, MINUTE] = [1000, 60_000];
@@ -37,9 +37,9 @@ function hasPostsForNews({ sensors }: World): boolean {
 	return sensors.reduce((sum, sensor) => sum + earlyBeginsOf(sensor), 0) <= 11 * BEGINS_A_DAY;
 }
 
-/** An alarm that has stood for ten minutes is no chatter, except for the last release. */
-function hasStood({ raisers }: Sensor, id: number, { nowMs, oldBoards }: World): boolean {
-	return nowMs >= (raisers.get(id)?.firstMs ?? Infinity) + 10 * MINUTE && oldBoards.length === 0;
+/** An alarm that has stood for ten minutes is no chatter. */
+function hasStood({ raisers }: Sensor, id: number, { nowMs }: World): boolean {
+	return nowMs >= (raisers.get(id)?.firstMs ?? Infinity) + 10 * MINUTE;
 }
 
 const NEWS: SitePromise = {
@@ -161,7 +161,6 @@ const NO_FALSE_COMFORT: SitePromise = {
 		const { health, posted, sensors } = world;
 		for (const { message, sender, state, subject } of posted)
 			for (const sensor of sensors) {
-				if (state === "alive" && isHastyOld(world, sender)) continue;
 				if (!sensor.isBad || !(state === "alive" || (state === "ended" && subject === sensor.subject))) continue;
 				const meetingMs = Math.min(15 * SECOND, health.workedMs(sender));
 				const isHeard = (id: number) => health.works(sender) && health.works(id) && health.workedMs(id) >= meetingMs;
@@ -258,17 +257,17 @@ export const STANDING_IS_TOLD: SitePromise = {
 
 export const TRUE_POSTS: SitePromise = {
 	sentence:
-		"A post names the board that has its problem. Once a problem has been gone for a minute, nobody reminds of it, and only an alarm may still get its begin. The last release may remind of an alarm of the site that ends late.",
+		"A post names the board that has its problem. Once a problem has been gone for a minute, nobody reminds of it, and only an alarm may still get its begin.",
 	everyMs: SECOND,
 	check(world, boards, judge) {
-		const { nowMs, oldBoards, phone } = world;
+		const { nowMs, phone } = world;
 		const posts = phone.messages.filter(({ atMs }) => atMs > nowMs - SECOND);
 		for (const { board, message } of posts)
 			if (board > 0 && !message.includes(`board ${board}`)) judge.fail(`"${message}" does not name board ${board}`);
 		for (const [gone, stands] of truthOf(world, boards)) {
 			if (stands || judge.lasted(gone) <= MINUTE) continue;
 			for (const { code, message, reminder, sender, state, subject } of posts) {
-				const isExcused = code === "ALARM" && (!reminder || oldBoards.length > 0);
+				const isExcused = code === "ALARM" && !reminder;
 				if (subject === gone && state === "begun" && !isExcused)
 					judge.fail(`board ${sender} posts "${message}", which is over`);
 			}

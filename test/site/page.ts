@@ -5,13 +5,10 @@ const SECOND = 1000;
 
 export const TRUE_PAGE: SitePromise = {
 	sentence:
-		'The page never shows "All is well" while a board has been dead for 6 s, nor "Running" for such a board, or for a pin that has been off for 30 s. Beside a board of the last release, it may take 45 s to miss a dead one.',
+		'The page never shows "All is well" while a board has been dead for 6 s, nor "Running" for such a board, or for a pin that has been off for 30 s.',
 	everyMs: SECOND / 2,
-	check({ browser, health, hours, nowMs, oldBoards }, _, judge) {
-		// The page may still show the last answer of a board that has just been updated.
-		const isUpdated = oldBoards.length === 0 && judge.lasted("new boards") > 10 * SECOND;
-		const deadMs = (isUpdated ? 6 : 45) * SECOND;
-		const dead = health.dark.filter(({ boots, id }) => judge.lasted(`${id} ${boots} is dead`) >= deadMs);
+	check({ browser, health, hours, nowMs }, _, judge) {
+		const dead = health.dark.filter(({ boots, id }) => judge.lasted(`${id} ${boots} is dead`) >= 6 * SECOND);
 		if (dead.length > 0 && browser.saysAllIsWell)
 			judge.fail(`the page shows "All is well", although board ${dead[0].id} is dead`);
 		const { lastBoard, lastMs, running } = hours.pump;

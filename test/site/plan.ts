@@ -187,7 +187,7 @@ export function drawPlan(seed: number) {
 		watchdogMs: undefined as number | undefined,
 		/** A machine whose program has no safety option, and the pause of its loop. */
 		boiler: undefined as { readonly periodMs: number } | undefined,
-		/** A machine that latches a fault. Its program names the causes, or keeps them apart as the last release needs it. */
+		/** A machine that latches a fault. Its program names the causes, or keeps them apart without them. */
 		mixer: undefined as { readonly namesCauses: boolean } | undefined,
 		remindMinutes: causes.includes("dropped post") ? 4 : undefined,
 		/** The board that uses a second access point, and the channel of that. */
@@ -231,10 +231,9 @@ function withDefects(dice: Dice, plan: Plan): Plan {
 	return { ...plan, faults, watchdogMs: dice.pick(2000, 10_000) };
 }
 
-/** The last release needs options for this program, so all boards are new. */
 function withBoiler(dice: Dice, plan: Plan): Plan {
 	const faults = [...dice.shuffle([...MISTAKES]).slice(0, 2), ...plan.faults.slice(-1)];
-	return { ...plan, faults, boiler: { periodMs: dice.pick(1000, 10_000) }, old: undefined };
+	return { ...plan, faults, boiler: { periodMs: dice.pick(1000, 10_000) } };
 }
 
 function withMixer(dice: Dice, plan: Plan): Plan {

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import type { Board } from "../../host/testing/board.ts";
 import { FAULTS, victims } from "./faults.ts";
-import { countUnproven, hasRoomForJobs } from "./fitness.ts";
+import { countUnproven } from "./fitness.ts";
 import type { Operator } from "./operator.ts";
 import type { ProcedureName } from "./plan.ts";
 import { OLD_BOARD } from "./world.ts";
@@ -232,7 +232,7 @@ const PROCEDURES: Readonly<Record<ProcedureName, Procedure>> = {
 	/** docs/operate.md#a-flash-is-worn */
 	async drain(operator, [board]) {
 		const { isUnlucky, world } = operator;
-		const hasStandby = !isUnlucky && !world.plan.isRestless && countUnproven(world) === 0 && hasRoomForJobs(world);
+		const hasStandby = !isUnlucky && !world.plan.isRestless && countUnproven(world) === 0;
 		await operator.balsa(["drain", board.id]);
 		assert.ok(!(hasStandby && board.jobs.has("pump")), `the drained board ${board.id} keeps the pump`);
 		await operator.stage.pass(operator.dice.below(10_000));

@@ -91,7 +91,7 @@ function pumping(kit: Kit, world: World, name: "pump" | "sump", restMs: number, 
 }
 
 const pumpWithAlarms: Feature = (kit, world, id) => {
-	const { alarms, old, pump } = world.plan;
+	const { alarms, pump } = world.plan;
 	const drive = pumping(kit, world, "pump", pump.restMs, { seconds: pump.seconds, ...callbacks(kit, world, id) });
 	const sensors = world.sensors.filter(({ board = id }) => board === id);
 	const warmMs = world.nowMs && world.nowMs + (alarms?.site?.warmUpMs ?? 0);
@@ -100,8 +100,7 @@ const pumpWithAlarms: Feature = (kit, world, id) => {
 		for (const sensor of sensors) {
 			const text = sensor.isBad ? ALARM_TEXT : undefined;
 			const { isSiteWide } = sensor;
-			// The last release forgets a plain alarm in a restart, so the smoke detectors of a mixed site need no warm-up.
-			const isSure = !sensor.isBad || world.nowMs >= warmMs || (sensor.board && old);
+			const isSure = !sensor.isBad || world.nowMs >= warmMs;
 			const knows = isSure && (sensor.board || judgesRooms);
 			if (isSiteWide) kit.alarm(kit.cluster, sensor.name, knows ? text : null, { site: true });
 			else if (isSure) kit.alarm(kit.cluster, sensor.name, knows ? text : undefined);

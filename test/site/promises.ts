@@ -4,7 +4,7 @@
  */
 import type { Boards } from "../../host/testing/boards.ts";
 import { TRUE_EVENTS } from "./events.ts";
-import { countUnproven, FITNESS_PROMISES, hasRoomForJobs, takeoverMsOf } from "./fitness.ts";
+import { countUnproven, FITNESS_PROMISES, takeoverMsOf } from "./fitness.ts";
 import { FALLING_MS } from "./garage.ts";
 import type { SitePromise } from "./judge.ts";
 import { LOCKOUT_PROMISES } from "./lockouts.ts";
@@ -12,7 +12,7 @@ import { MISTAKE_PROMISES } from "./mistakes.ts";
 import { OWNERS_PROMISES, PATIENCE_MS, STANDING_IS_TOLD, TRUE_POSTS } from "./owner.ts";
 import { TRUE_PAGE } from "./page.ts";
 import { wordsFor } from "./phone.ts";
-import { endLagMsOf, isHastyOld, isListed, mayBeSetAside, mayBeWarning, truthOf } from "./truth.ts";
+import { endLagMsOf, isListed, mayBeSetAside, mayBeWarning, truthOf } from "./truth.ts";
 import { HEATERS_AMPERES, heaterAmperes, PINS, STEP_MS, UNWIRED, type World } from "./world.ts";
 
 const [SECOND, MINUTE] = [1000, 60_000];
@@ -59,11 +59,11 @@ const WITHIN_TOTAL: SitePromise = {
 };
 
 /** A board's fault does not say that the pump has stopped, because it reads the same beside a standby. */
-function tellsOfNoPump({ defects, health, oldBoards }: World, subject: string): boolean {
+function tellsOfNoPump({ defects, health }: World, subject: string): boolean {
 	const [code, board, job] = subject.split(" ");
 	// A board that browns out at each start cannot know that its pump never runs.
 	if (code === "RESTARTS") return defects.of(+board) === "brown-out" || health.sick.has(+board);
-	return job === "pump" && (code === "JOB_FAILS" || (code === "JOB_FAULT" && (board === "0" || oldBoards.length > 0)));
+	return job === "pump" && (code === "JOB_FAILS" || (code === "JOB_FAULT" && board === "0"));
 }
 
 /** @param namesWork true for the subjects that name this work @returns false if the owner must believe that it is being done */
@@ -86,7 +86,7 @@ const WORK_GETS_DONE: SitePromise = {
 	check(world, boards, judge) {
 		const { garage, health, needsWater, nowMs, orders, plan, whimMs } = world;
 		const { pump, sump } = plan;
-		const isSteady = hasRoomForJobs(world) && nowMs > whimMs + STEP_MS;
+		const isSteady = nowMs > whimMs + STEP_MS;
 		// The promises of fitness.ts take over while a board is unfit.
 		const areFit = countUnproven(world) === 0;
 		const lacks = (pin: number) => needsWater && boards.high(pin).length === 0;
@@ -133,8 +133,7 @@ const TRUE_WORDS: SitePromise = {
 			const moving = sensors.find((one) => one.subject === subject && !one.isSiteWide && plan.alarms?.areOfHolder);
 			const holder = moving && [...moving.raisers.keys()].at(-1);
 			const isStale = isFault && judge.lasted(`${subject} ${holder}`) > 45 * SECOND;
-			if (isStale && content && !mayBeMissed && !isHastyOld(world, content))
-				judge.fail(`board ${content} shows that all is well, despite ${subject}`);
+			if (isStale && content && !mayBeMissed) judge.fail(`board ${content} shows that all is well, despite ${subject}`);
 			if (isStale && !mayBeMissed && nowMs % SECOND === 0 && isListed(world, subject, true) && browser.saysAllIsWell)
 				judge.fail(`the page shows that all is well, despite ${subject}`);
 			const isShown = (stands ? wordsFor(subject) : [subject]).some((one) => browser.problems?.includes(one));

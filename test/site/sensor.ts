@@ -184,7 +184,7 @@ export class Sensor {
 			(one) => one.heardMs === Infinity && isEnough(one) && (state === "begun" || one !== current || isOver),
 		);
 		for (const one of told) one.heardMs = nowMs;
-		const outlastsRestart = this.#isKept(plan) || (this.board && !plan.old);
+		const outlastsRestart = this.#isKept(plan) || this.board;
 		if (state === "begun" && isAnswered && outlastsRestart) this.#post = { atMs: nowMs, id: post.board || post.sender };
 		if (!reminder) this.newsMs = nowMs;
 		// The first word of a chattering alarm's present begin is news, which an earlier "Seen" cannot cover.

@@ -15,32 +15,26 @@ function keepsRestarting({ defects, health }: World, id: number): boolean {
 	return (health.cutsInARow.get(id) ?? 0) >= RESTARTS && health.works(id) && health.hasBootedLately(id);
 }
 
-/** True if no board is left for a job. The last release tells only of each board's fault. */
-function isStopped({ health, oldBoards }: World, isUnfit: (id: number) => boolean): boolean {
+/** True if no board is left for a job. */
+function isStopped({ health }: World, isUnfit: (id: number) => boolean): boolean {
 	// A sick board may still wait for the job.
-	return health.isCalm && health.working.every(({ id }) => isUnfit(id)) && health.sick.size + oldBoards.length === 0;
+	return health.isCalm && health.working.every(({ id }) => isUnfit(id)) && health.sick.size === 0;
 }
 
 /** @returns the part of `truthOf` that is about unfit boards */
 export function* unfitnessOf(world: World): Generator<[subject: string, stands: boolean]> {
-	const { defects, health, oldBoards, plan } = world;
+	const { defects, health, plan } = world;
 	for (const { id } of health.members) {
 		const fault = `JOB_FAULT ${id} pump`;
 		if (defects.isEvident(id) && health.works(id)) yield [fault, true];
 		if (plan.watchdogMs && health.isWhole && defects.isProven(id)) yield [fault, false];
 		if (keepsRestarting(world, id)) yield [`RESTARTS ${id}`, true];
 		else if (health.isWhole && !mayListRestarts(world, id, 48)) yield [`RESTARTS ${id}`, false];
-		// The last release has no word for a brown-out.
-		if (health.brownedOut.has(id) && health.works(id) && oldBoards.length === 0) yield [`BROWN_OUT ${id}`, true];
+		if (health.brownedOut.has(id) && health.works(id)) yield [`BROWN_OUT ${id}`, true];
 		else if (!health.brownedOut.has(id) && health.isWhole) yield [`BROWN_OUT ${id}`, false];
 	}
 	if (isStopped(world, (id) => defects.isEvident(id))) yield ["JOB_FAULT 0 pump", true];
 	else if (health.isWhole && health.members.some(({ id }) => defects.isProven(id))) yield ["JOB_FAULT 0 pump", false];
-}
-
-/** Just after its boot, a board of 0.8.0 says that all is well if a new leader lacks the report of a problem. */
-export function isHastyOld({ health, oldBoards }: World, id: number): boolean {
-	return oldBoards.some((board) => board.id === id) && health.workedMs(id) < 10_000;
 }
 
 /** A brown-out is a mere warning, and so may be a board's fault at a job while another board waits for that job. */

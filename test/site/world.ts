@@ -150,11 +150,6 @@ export class World {
 		return 60_000 * (this.plan.remindMinutes ?? Infinity);
 	}
 
-	/** The members that run the last release at present. */
-	get oldBoards(): readonly Board[] {
-		return this.oldSources ? this.health.members.filter(({ sources }) => sources === this.oldSources) : [];
-	}
-
 	tapSeen(problems: State["problems"]): () => void {
 		const { nowMs, sensors } = this;
 		this.note('the owner taps "Seen"');
