@@ -2,18 +2,10 @@
 import assert from "node:assert/strict";
 import { DEFAULT_PORT } from "../../firmware/board/identity.ts";
 import type { Board } from "../../host/testing/board.ts";
-import { Boards, type BoardsOptions } from "../../host/testing/boards.ts";
+import { Boards } from "../../host/testing/boards.ts";
 import { addressNumber } from "../../platform/node/drivers/network.ts";
 
 const MINUTE_MS = 60_000;
-
-export interface Waking {
-	/** From the boot, and from the first datagram, to the answer that the write is committed. */
-	readonly awakeMs: number;
-	readonly onlineMs: number;
-	/** To and from the members' ports, and mDNS from the board. */
-	readonly datagrams: number;
-}
 
 /** @returns the id of the session of each member's own client */
 function sessionsOf({ all }: Boards): number[] {
@@ -25,8 +17,8 @@ function sessionsOf({ all }: Boards): number[] {
 }
 
 /** Counts each client's datagrams until its write has ended. @throws AssertionError for a write that fails */
-function follow(boards: Boards, wakings: Waking[]): void {
-	const present = new Map<Board, { firstMs: number; datagrams: number }>();
+function follow(boards: Boards, wakings: number[]): void {
+	const present = new Map<Board, number>();
 	const byAddress = new Map(
 		boards.clients.map((one) => [addressNumber(`${boards.network.subnet}.${10 + one.id}`), one]),
 	);
@@ -34,32 +26,25 @@ function follow(boards: Boards, wakings: Waking[]): void {
 		run() {},
 		hear({ from, to, toPort }) {
 			const board = byAddress.get(from) ?? (toPort === DEFAULT_PORT ? byAddress.get(to) : undefined);
-			if (board === undefined) return;
-			const counted = present.get(board) ?? { firstMs: boards.nowMs, datagrams: 0 };
-			counted.datagrams++;
-			present.set(board, counted);
+			if (board !== undefined) present.set(board, (present.get(board) ?? 0) + 1);
 		},
 	});
 	boards.hooks.onWrite = (board, outcome) => {
-		const { datagrams = 0, firstMs = 0 } = present.get(board) ?? {};
+		const datagrams = present.get(board) ?? 0;
 		present.delete(board);
 		if (outcome === "") return;
 		assert.equal(outcome, "done", `the write of board ${board.id} at ${boards.nowMs} ms`);
-		wakings.push({ awakeMs: board.chip.uptimeMs, onlineMs: boards.nowMs - firstMs, datagrams });
+		wakings.push(datagrams);
 	};
 }
 
 /**
  * All sensors get their power at the same moment, which is the worst case for the members' sessions.
+ * @returns the datagrams of each waking: to and from the members' ports, and mDNS from the board
  * @throws Error if a write fails or is missing, or if a member loses its session
  */
-export async function runSensors(
-	sensors: number,
-	minutes: number,
-	options: Partial<BoardsOptions> = {},
-): Promise<Waking[]> {
+export async function runSensors(sensors: number, minutes: number): Promise<number[]> {
 	const boards = await Boards.start({
-		...options,
 		program: new URL("../../examples/pump/main.js", import.meta.url),
 		clients: {
 			program: new URL("./sensor.program.js", import.meta.url),
@@ -68,14 +53,13 @@ export async function runSensors(
 		},
 	});
 	const sessions = sessionsOf(boards);
-	const wakings: Waking[] = [];
+	const wakings: number[] = [];
 	follow(boards, wakings);
 	await boards.advance(minutes * MINUTE_MS);
 	assert.ok(!sessions.includes(0));
 	assert.deepEqual(sessionsOf(boards), sessions, "a member has lost its session");
 	// A period is a minute of sleep by a clock that drifts, and the time awake.
-	const share = boards.clients[0].chip.wakesQuickly || options.radio !== "realistic" ? 0.96 : 0.9;
-	assert.ok(wakings.length >= sensors * Math.ceil(share * minutes), `only ${wakings.length} writes`);
+	assert.ok(wakings.length >= sensors * Math.ceil(0.96 * minutes), `only ${wakings.length} writes`);
 	assert.equal([...boards.all[0].cluster.list("sensors/")].length, sensors);
 	return wakings;
 }

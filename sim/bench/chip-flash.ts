@@ -8,9 +8,6 @@ export const ERASE_MICROSECONDS = 45_000;
 
 export class ChipFlash extends BenchFlash {
 	microseconds = 0;
-	erases = 0;
-	/** Pages that were programmed. A page that is programmed in two parts counts twice. */
-	pages = 0;
 	readBytes = 0;
 
 	override read(offset: number, target: Uint8Array, targetOffset: number, length: number): void {
@@ -21,13 +18,11 @@ export class ChipFlash extends BenchFlash {
 	override program(offset: number, source: Uint8Array, sourceOffset: number, length: number): void {
 		super.program(offset, source, sourceOffset, length);
 		const pages = Math.floor((offset + length - 1) / PAGE_BYTES) - Math.floor(offset / PAGE_BYTES) + 1;
-		this.pages += pages;
 		this.microseconds += pages * PAGE_MICROSECONDS;
 	}
 
 	override erase(offset: number): void {
 		super.erase(offset);
-		this.erases++;
 		this.microseconds += ERASE_MICROSECONDS;
 	}
 }

@@ -1,7 +1,7 @@
 /** Measures the shapes of the benchmark on any runtime, and prints each as one line of JSON. */
 import { PROFILE_M } from "../../core/limits.ts";
 import { FRAME_BYTES } from "../../core/wire/frame.ts";
-import { BenchCluster, type Sealing } from "./cluster.ts";
+import { BenchCluster } from "./cluster.ts";
 
 export const PAYLOAD_BYTES = 16;
 export const FLASH_BYTES = 192 * 1024;
@@ -30,7 +30,6 @@ export const SHAPES: readonly Shape[] = Object.freeze([
 /**
  * @param entries measured after a warm-up; a multiple of the depth
  * @param unit name of the field for the ticks, and the conversion from ticks per entry to its value
- * @param sealing of a cluster with a key
  */
 export function measure(
 	meter: Meter,
@@ -38,9 +37,8 @@ export function measure(
 	warmUp: number,
 	entries: number,
 	unit: (ticks: number, entries: number) => { readonly [name: string]: number },
-	sealing?: Sealing,
 ): string {
-	const cluster = new BenchCluster(PROFILE_M, FLASH_BYTES, PAYLOAD_BYTES, sealing);
+	const cluster = new BenchCluster(PROFILE_M, FLASH_BYTES, PAYLOAD_BYTES);
 	cluster.run(warmUp, shape.depth);
 	const messages = cluster.messages();
 	const bytes = cluster.messageBytes();
@@ -58,14 +56,14 @@ export function measure(
 	const result = {
 		bench: "replicate",
 		runtime: meter.runtime,
-		shape: sealing === undefined ? shape.name : `${shape.name}, ${sealing.integrityOnly ? "HMAC" : "AES-CCM"}`,
+		shape: shape.name,
 		nodes: cluster.replicas.length,
 		payload_bytes: PAYLOAD_BYTES,
 		entries,
 		messages_per_entry: sent / entries,
 		wire_bytes_per_entry: sentBytes / entries,
 		wire_bytes_per_message: Math.round(sentBytes / sent),
-		...(sealing === undefined ? { body_bytes_per_entry: (sentBytes - sent * FRAME_BYTES) / entries } : {}),
+		body_bytes_per_entry: (sentBytes - sent * FRAME_BYTES) / entries,
 		slots_per_entry: (slotsEnd - slots) / entries,
 		chunk_bytes_per_entry: (chunksEnd - chunks) / entries,
 		collections: meter.collections() - collections,

@@ -1,6 +1,6 @@
 /** Ages the flash of boards that are off: the host runs their members, which is much quicker than the boards are. */
 import { readFileSync } from "node:fs";
-import { DELETE_RANGE, PUT, REGISTER } from "../../../core/command.ts";
+import { PUT, REGISTER } from "../../../core/command.ts";
 import type { Limits } from "../../../core/limits.ts";
 import type { Network } from "../../../core/ports.ts";
 import { LEADER } from "../../../core/raft/data/role.ts";
@@ -87,10 +87,6 @@ export class Aging {
 	/** Writes a key in an entry, and so in a record, of its own. @returns the revision */
 	put(key: string, value: string): number {
 		return this.#run(PUT, Buffer.from(key), Buffer.from(value));
-	}
-
-	deleteRange(from: string, to: string): void {
-		this.#run(DELETE_RANGE, Buffer.from(from), Buffer.from(to));
 	}
 
 	/** Lets all members take a snapshot of all writes, so that the boards have little log to apply. */

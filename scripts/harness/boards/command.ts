@@ -6,12 +6,10 @@ import { statePath } from "../../../host/emulator/state.ts";
 import type { Boards } from "./boards.ts";
 
 export interface CommandReport {
-	readonly command: string;
 	/** The lines that it printed on stderr; for `member`, these are its stages. */
 	readonly stages: readonly string[];
 	/** Its output on stdout. */
 	readonly output: string;
-	readonly milliseconds: number;
 }
 
 /** Runs a command line. @throws Unmet unless the exit code is 0 */
@@ -19,17 +17,11 @@ export async function balsa(boards: Boards, ...words: readonly string[]): Promis
 	const output: Buffer[] = [];
 	const stages: string[] = [];
 	process.env["BALSA_STATE"] = statePath(boards.folder);
-	const startMs = performance.now();
 	const code = await main(words, {
 		out: (data) => output.push(Buffer.from(data)),
 		error: (line) => line === SWITCH_OFF || stages.push(line),
 	});
 	const command = `balsa ${words.join(" ")}`;
 	expect(code === 0, `\`${command}\` to be done`, `exit code ${code}: ${stages.join("; ")}`);
-	return {
-		command,
-		stages,
-		output: Buffer.concat(output).toString().trim(),
-		milliseconds: Math.round(performance.now() - startMs),
-	};
+	return { stages, output: Buffer.concat(output).toString().trim() };
 }

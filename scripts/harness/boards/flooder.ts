@@ -7,20 +7,14 @@ import { once } from "node:events";
 import { fileURLToPath } from "node:url";
 import { directSocket } from "../../../platform/node/drivers/network.ts";
 
-/**
- * The datagrams and their targets: each target gets `perSecond` datagrams, one after the other and again from the
- * start.
- */
+/** Each target gets `perSecond` of its datagrams, drawn at random. */
 export interface Flood {
 	readonly perSecond: number;
 	readonly targets: readonly { readonly port: number; readonly datagrams: readonly Uint8Array[] }[];
-	/** Ends by itself after this many datagrams to each target. */
-	readonly limit?: number;
-	/** Sends the datagrams in random order instead of one after the other. */
-	readonly isShuffled?: boolean;
+	/** The flood ends after this many datagrams to each target. */
+	readonly limit: number;
 }
 
-type Order = { readonly order: "begin"; readonly flood: Flood } | { readonly order: "end" };
 /** Datagrams sent to all targets together; and all that have ever come back, by their first byte. */
 type Report = { readonly sent: number; readonly answers: ReadonlyMap<number, number> };
 
@@ -49,30 +43,16 @@ export class Flooder {
 		return new Flooder(child);
 	}
 
-	begin(flood: Flood): void {
-		this.#child.send({ order: "begin", flood } satisfies Order);
-	}
-
-	/** @returns the number of datagrams sent so far */
-	async end(): Promise<number> {
-		this.#child.send({ order: "end" } satisfies Order);
-		return this.#report();
-	}
-
-	/** Sends a complete flood that has a limit. @returns the number of datagrams sent */
+	/** Sends a whole flood. @returns the number of datagrams sent */
 	async run(flood: Flood): Promise<number> {
-		this.begin(flood);
-		return this.#report();
+		this.#child.send(flood);
+		const [{ answers, sent }] = (await once(this.#child, "message")) as [Report];
+		this.answers = answers;
+		return sent;
 	}
 
 	close(): void {
 		this.#child.kill("SIGKILL");
-	}
-
-	async #report(): Promise<number> {
-		const [{ answers, sent }] = (await once(this.#child, "message")) as [Report];
-		this.answers = answers;
-		return sent;
 	}
 }
 
@@ -92,15 +72,10 @@ class Sender {
 		setInterval(() => this.#send(), PERIOD_MS);
 	}
 
-	obey(order: Order): void {
-		if (order.order === "end") return this.#finish();
-		this.#flood = order.flood;
+	begin(flood: Flood): void {
+		this.#flood = flood;
 		this.#sent = this.#perTarget = this.#owed = 0;
 		this.#lastMs = performance.now();
-	}
-
-	#place({ isShuffled }: Flood, at: number, count: number): number {
-		return isShuffled === true ? Math.floor(Math.random() * count) : at % count;
 	}
 
 	#finish(): void {
@@ -114,21 +89,20 @@ class Sender {
 		const now = performance.now();
 		this.#owed += (Math.min(now - this.#lastMs, DEBT_MS_MAX) * flood.perSecond) / 1000;
 		this.#lastMs = now;
-		const limit = flood.limit ?? Number.POSITIVE_INFINITY;
-		const burst = Math.min(Math.floor(this.#owed), limit - this.#perTarget);
+		const burst = Math.min(Math.floor(this.#owed), flood.limit - this.#perTarget);
 		// One target after the other: the switch passes on together only what it finds waiting at a port.
 		for (const { datagrams, port } of flood.targets)
-			for (let at = this.#perTarget; at < this.#perTarget + burst; at++)
-				this.#socket.send(datagrams[this.#place(flood, at, datagrams.length)], port, LOOPBACK);
+			for (let at = 0; at < burst; at++)
+				this.#socket.send(datagrams[Math.floor(Math.random() * datagrams.length)], port, LOOPBACK);
 		this.#owed -= burst;
 		this.#perTarget += burst;
 		this.#sent += burst * flood.targets.length;
-		if (this.#perTarget >= limit) this.#finish();
+		if (this.#perTarget >= flood.limit) this.#finish();
 	}
 }
 
 if (import.meta.main && process.send !== undefined) {
 	const sender = new Sender();
-	process.on("message", (order: Order) => sender.obey(order));
+	process.on("message", (flood: Flood) => sender.begin(flood));
 	process.on("disconnect", () => process.exit(0));
 }

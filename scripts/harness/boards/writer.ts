@@ -43,10 +43,6 @@ export class Writer {
 		this.#keys = Array.from({ length: KEYS }, (_, at) => `${name}/${at}`);
 	}
 
-	get keys(): number {
-		return this.#records.size;
-	}
-
 	/** Makes this many writes, one after the other; each waits for the answer to the one before. */
 	async write(count: number): Promise<void> {
 		for (let done = 0; done < count; done++) await this.#put();

@@ -50,21 +50,19 @@ export class Writers {
 		for (const writer of this.#all) writer.onAcknowledged = told;
 	}
 
-	/** Spreads `count` writes over the writers. @returns how long they took, in milliseconds */
-	async write(count: number): Promise<number> {
+	/** Spreads `count` writes over the writers. */
+	async write(count: number): Promise<void> {
 		return this.#share(count, (writer, share) => writer.write(share));
 	}
 
 	/** Does the same, with checked reads between the writes. @throws Unmet */
-	async work(count: number): Promise<number> {
+	async work(count: number): Promise<void> {
 		return this.#share(count, (writer, share) => writer.work(share));
 	}
 
-	async #share(count: number, work: (writer: Writer, share: number) => Promise<void>): Promise<number> {
-		const startMs = performance.now();
+	async #share(count: number, work: (writer: Writer, share: number) => Promise<void>): Promise<void> {
 		const { length } = this.#all;
 		await Promise.all(this.#all.map((writer, at) => work(writer, Math.floor((count + at) / length))));
-		return performance.now() - startMs;
 	}
 
 	/** Lets all of them write and read until `stop`. @param pauseMs of each writer after each write */

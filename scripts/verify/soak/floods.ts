@@ -61,7 +61,7 @@ async function sendAll(
 		for (let pass = 0; pass < passes; pass++)
 			for (const [name, datagramsFor] of await kinds()) {
 				const targets = boards.cluster.state().members.map(({ id, port }) => ({ port, datagrams: datagramsFor(id) }));
-				const run = async () => (sent += await flooder.run({ perSecond, targets, limit, isShuffled: true }));
+				const run = async () => (sent += await flooder.run({ perSecond, targets, limit }));
 				if (!isBrief) await measure("", () => pause(QUIET_MS));
 				await sendOne(name, () => measure(name, run));
 			}

@@ -11,7 +11,7 @@ const SENSOR = new URL("../../../examples/sensor/main.js", import.meta.url);
 describe("a board that is only a client", () => {
 	it("writes in each waking beside 29 others, and no member loses its session", async () => {
 		const wakings = await runSensors(30, 2);
-		assert.equal(Math.min(...wakings.map(({ datagrams }) => datagrams)), 6);
+		assert.equal(Math.min(...wakings), 6);
 	});
 
 	it("finds members that have new addresses, and asks the leader first from then on", async () => {
