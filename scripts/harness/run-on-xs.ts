@@ -2,7 +2,7 @@
  * Runs tests inside XS: bundles files that declare tests with test/xs/harness.ts, and runs the bundle on this machine
  * or on the emulated board.
  */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempDisposableSync, writeFileSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
 import type { BuildOptions } from "../../host/build/emulated/build.ts";
 import { WIDE_MEMORY } from "../../host/build/toolchain/memory.ts";
@@ -18,7 +18,6 @@ export interface XsOptions {
 	name: string;
 	sanitize?: boolean;
 	chooses?: BuildOptions["chooses"];
-	report?: (line: string) => void;
 }
 
 export interface XsResult {
@@ -32,20 +31,16 @@ const TIMEOUT_MS = 300_000;
 export const SUM = /^xs: [1-9]\d* passing, 0 failing$/m;
 
 export async function runOnXs(options: XsOptions): Promise<XsResult> {
-	const { tests, target, name, sanitize = false, chooses, report = () => {} } = options;
+	const { tests, target, name, sanitize = false, chooses } = options;
 	mkdirSync(BUILD, { recursive: true });
-	const folder = mkdtempSync(join(BUILD, "xs-"));
-	try {
-		const entry = join(folder, "entry.ts");
-		const specifier = (path: string) =>
-			JSON.stringify(`./${relative(folder, resolve(ROOT, path)).replace(/\.ts$/, "")}`);
-		const imports = tests.map((path) => `import ${specifier(path)};`).join("\n");
-		writeFileSync(entry, `${imports}\nexport { finish as default } from ${specifier("test/xs/harness.ts")};\n`);
-		const built = { entry, name, sanitize, chooses, preload: false, memory: WIDE_MEMORY, report };
-		const { path } = await buildFor(target, built);
-		const { code, output } = await run(...commandFor(target, path), { timeoutMs: TIMEOUT_MS, cwd: folder });
-		return { passed: code === 0 && SUM.test(output), output };
-	} finally {
-		rmSync(folder, { recursive: true, force: true });
-	}
+	using folder = mkdtempDisposableSync(join(BUILD, "xs-"));
+	const entry = join(folder.path, "entry.ts");
+	const specifier = (path: string) =>
+		JSON.stringify(`./${relative(folder.path, resolve(ROOT, path)).replace(/\.ts$/, "")}`);
+	const imports = tests.map((path) => `import ${specifier(path)};`).join("\n");
+	writeFileSync(entry, `${imports}\nexport { finish as default } from ${specifier("test/xs/harness.ts")};\n`);
+	const built = { entry, name, sanitize, chooses, preload: false, memory: WIDE_MEMORY, report: () => {} };
+	const { path } = await buildFor(target, built);
+	const { code, output } = await run(...commandFor(target, path), { timeoutMs: TIMEOUT_MS, cwd: folder.path });
+	return { passed: code === 0 && SUM.test(output), output };
 }

@@ -1,5 +1,5 @@
 /** Ages a flash on the host, and lets an emulated processor with the image of an ESP32 count its boot and its turns. */
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempDisposableSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { buildBoard } from "../../host/build/emulated/build.ts";
@@ -37,18 +37,14 @@ const aged = new Map<WorstCase, Buffer>();
 
 /** @returns instructions */
 export async function countBounds(counter: Counter, worst: WorstCase): Promise<Bounds> {
-	const folder = mkdtempSync(join(tmpdir(), "balsa-bounds-"));
-	try {
-		const flash = join(folder, "flash");
-		const bytes = aged.get(worst) ?? Buffer.concat(worstFlashes(worst, NODE_CIPHER));
-		aged.set(worst, bytes);
-		writeFlash(flash, bytes);
-		const board = new EmulatedBoard({ ...counter, flash, deterministic: true, exitOnReset: true });
-		const code = await board.wait(BOARD_TIMEOUT_MS);
-		const line = board.output.split("\n").find((text) => text.startsWith("{"));
-		if (code !== 0 || line === undefined) throw new Error(`the board ended with ${code}:\n${board.output}`);
-		return JSON.parse(line);
-	} finally {
-		rmSync(folder, { recursive: true });
-	}
+	using folder = mkdtempDisposableSync(join(tmpdir(), "balsa-bounds-"));
+	const flash = join(folder.path, "flash");
+	const bytes = aged.get(worst) ?? Buffer.concat(worstFlashes(worst, NODE_CIPHER));
+	aged.set(worst, bytes);
+	writeFlash(flash, bytes);
+	const board = new EmulatedBoard({ ...counter, flash, deterministic: true, exitOnReset: true });
+	const code = await board.wait(BOARD_TIMEOUT_MS);
+	const line = board.output.split("\n").find((text) => text.startsWith("{"));
+	if (code !== 0 || line === undefined) throw new Error(`the board ended with ${code}:\n${board.output}`);
+	return JSON.parse(line);
 }

@@ -4,7 +4,7 @@
  * in slots and are not counted here. `--board` boots and fills a node on an emulated board with the pools
  * of a real one, and prints how much of both pools is in use.
  */
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempDisposableSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Option } from "commander";
@@ -22,6 +22,7 @@ import { MEMBER_PORT } from "../../host/emulator/switch/addresses.ts";
 import { npmCommand } from "../../host/terminal/npm-command.ts";
 import { formattedImage, ImageFlash } from "../../platform/node/member/image.ts";
 import { PROFILES, profileNamed } from "../../platform/node/member/profile.ts";
+import { portsWith } from "../../sim/bench/node.ts";
 import { measureEsp32 } from "./esp32/budget.ts";
 import { measurePump } from "./esp32/pump.ts";
 import { measureSparePath } from "./esp32/spare.ts";
@@ -69,15 +70,7 @@ function alone(limits: Limits): Configuration {
 
 function footprint(limits: Limits, partitionBytes: number): Map<string, number> {
 	const image = formattedImage(IDENTITY, alone(limits), limits, partitionBytes);
-	const flash = new ImageFlash(image, partitionBytes);
-	const ports = {
-		network: { sourceAddress: 0, sourcePort: 0, receive: () => 0, send: () => undefined },
-		flash,
-		clock: { milliseconds: () => 0 },
-		entropy: { random32: () => 1 },
-		trace: { event: () => undefined },
-		gauges: { gauge: () => 0 },
-	};
+	const ports = portsWith(new ImageFlash(image, partitionBytes));
 	return count(() => new LsmReplica(ports, limits));
 }
 
@@ -89,33 +82,29 @@ async function onBoard(sealed: boolean, profile: BoardProfile, isInterpreted?: b
 	const name = hasTree ? "footprint-lsm" : "footprint";
 	const entry = `scripts/measure/firmware/${name}.firmware.ts`;
 	const { path } = await buildBoard({ entry, name, memory, isInterpreted });
-	const folder = mkdtempSync(join(tmpdir(), "balsa-footprint-"));
-	const flash = join(folder, "flash");
-	try {
-		const secrets = sealed ? [{ id: 1, bytes: new Uint8Array(SECRET_BYTES) }] : [];
-		ensureFlash(flash, () => formattedImage(IDENTITY, alone(limits), limits, partitionBytes, 0, secrets));
-		let leastLeft = memory.chunkBytes;
-		for (let boot = 1; boot <= 2; boot++) {
-			const board = new EmulatedBoard({ elf: path, flash, exitOnReset: true });
-			const code = await board.wait(BOARD_TIMEOUT_MS);
-			if (code !== 0) throw new Error(`the board ended with ${code}:\n${board.output}`);
-			const lines = board.output.split("\n").filter((line) => line.startsWith("{"));
-			if (lines.length !== (boot === 1 && !hasTree ? 3 : 2))
-				throw new Error(`the board has no memory left:\n${board.output}`);
-			for (const line of lines) {
-				console.log(line);
-				const { chunkBytes, slots } = JSON.parse(line) as { chunkBytes: number; slots: number };
-				if (memory.slots - slots < RESERVE_SLOTS)
-					throw new Error(`only ${memory.slots - slots} slots are left, and ${RESERVE_SLOTS} must be`);
-				leastLeft = Math.min(leastLeft, memory.chunkBytes - chunkBytes);
-			}
+	using folder = mkdtempDisposableSync(join(tmpdir(), "balsa-footprint-"));
+	const flash = join(folder.path, "flash");
+	const secrets = sealed ? [{ id: 1, bytes: new Uint8Array(SECRET_BYTES) }] : [];
+	ensureFlash(flash, () => formattedImage(IDENTITY, alone(limits), limits, partitionBytes, 0, secrets));
+	let leastLeft = memory.chunkBytes;
+	for (let boot = 1; boot <= 2; boot++) {
+		const board = new EmulatedBoard({ elf: path, flash, exitOnReset: true });
+		const code = await board.wait(BOARD_TIMEOUT_MS);
+		if (code !== 0) throw new Error(`the board ended with ${code}:\n${board.output}`);
+		const lines = board.output.split("\n").filter((line) => line.startsWith("{"));
+		if (lines.length !== (boot === 1 && !hasTree ? 3 : 2))
+			throw new Error(`the board has no memory left:\n${board.output}`);
+		for (const line of lines) {
+			console.log(line);
+			const { chunkBytes, slots } = JSON.parse(line) as { chunkBytes: number; slots: number };
+			if (memory.slots - slots < RESERVE_SLOTS)
+				throw new Error(`only ${memory.slots - slots} slots are left, and ${RESERVE_SLOTS} must be`);
+			leastLeft = Math.min(leastLeft, memory.chunkBytes - chunkBytes);
 		}
-		console.log(JSON.stringify({ stage: "the pools", slots: memory.slots, chunkBytes: memory.chunkBytes }));
-		if (leastLeft < CHUNK_RESERVE_BYTES)
-			throw new Error(`only ${leastLeft} bytes of chunks are left, and ${CHUNK_RESERVE_BYTES} must be`);
-	} finally {
-		rmSync(folder, { recursive: true });
 	}
+	console.log(JSON.stringify({ stage: "the pools", slots: memory.slots, chunkBytes: memory.chunkBytes }));
+	if (leastLeft < CHUNK_RESERVE_BYTES)
+		throw new Error(`only ${leastLeft} bytes of chunks are left, and ${CHUNK_RESERVE_BYTES} must be`);
 }
 
 async function printStack(isInterpreted?: boolean): Promise<void> {

@@ -1,5 +1,5 @@
 /** Measures the XS memory of the ESP32's whole firmware: on the emulated board, in the pools that its manifest gives. */
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempDisposableSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Plugin } from "esbuild";
@@ -91,14 +91,10 @@ export async function runOnBoard(
 	processor?: Processor,
 	deterministic = false,
 ): Promise<string> {
-	const folder = mkdtempSync(join(tmpdir(), "balsa-budget-"));
-	try {
-		const flash = join(folder, "flash");
-		writeFlash(flash, partition);
-		const board = new EmulatedBoard({ elf, flash, processor, deterministic, exitOnReset: true });
-		await board.wait(TIMEOUT_MS);
-		return board.output;
-	} finally {
-		rmSync(folder, { recursive: true });
-	}
+	using folder = mkdtempDisposableSync(join(tmpdir(), "balsa-budget-"));
+	const flash = join(folder.path, "flash");
+	writeFlash(flash, partition);
+	const board = new EmulatedBoard({ elf, flash, processor, deterministic, exitOnReset: true });
+	await board.wait(TIMEOUT_MS);
+	return board.output;
 }

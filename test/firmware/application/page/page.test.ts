@@ -1,7 +1,6 @@
 /** The page that simulated boards serve. test/boards/site has the browser, and the driver on lwIP. */
 import assert from "node:assert/strict";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { decode, encode } from "dns-packet";
@@ -14,6 +13,7 @@ import type { PageClient } from "../../../../host/testing/esp32/page-port.ts";
 import { MDNS_GROUP, MDNS_PORT } from "../../../../host/testing/esp32/radio.ts";
 import { askPage, tokensFor } from "../../../../host/testing/page.ts";
 import { Random } from "../../../../sim/random.ts";
+import { temporaryFolder } from "../../../folders.ts";
 
 const PROGRAM = join(import.meta.dirname, "main.js");
 
@@ -42,13 +42,12 @@ describe("the page of simulated boards", () => {
 	}
 
 	async function startWith(text: string, options: Partial<BoardsOptions> = {}): Promise<void> {
-		const folder = mkdtempSync(join(tmpdir(), "balsa-page-"));
+		using folder = temporaryFolder();
 		const imports =
 			'import Cluster from "balsa"; import { servePage } from "balsa/page"; const cluster = new Cluster();';
-		writeFileSync(join(folder, "main.js"), imports + text);
-		boards = await Boards.start({ program: join(folder, "main.js"), ...options }).finally(() =>
-			rmSync(folder, { recursive: true }),
-		);
+		const program = join(folder.path, "main.js");
+		writeFileSync(program, imports + text);
+		boards = await Boards.start({ program, ...options });
 		[one] = boards.all;
 		await boards.advance(8000);
 	}
