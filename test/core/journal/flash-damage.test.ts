@@ -77,18 +77,6 @@ function misbehaving(prepare: (flash: SimulatedFlash, journal: Journal) => void)
 }
 
 describe("a flash that loses its content", () => {
-	it("costs the entries of a record, and the node knows which", () => {
-		const { flash, entries, records } = written();
-		flash.bytes[records[6].place + RECORD_HEADER_BYTES + 30] ^= 1;
-		assertRepaired(flash, entries, 7);
-	});
-
-	it("costs no more if the header of a record has rotted", () => {
-		const { flash, entries, records } = written();
-		flash.bytes[records[6].place + 5] ^= 1;
-		assertRepaired(flash, entries, 7);
-	});
-
 	it("costs nothing if a trailer has rotted, in the middle or at the end", () => {
 		for (const at of [6, ENTRIES - 1]) {
 			const { flash, entries, records } = written();

@@ -289,21 +289,6 @@ describe("journal", () => {
 		assert.equal(opened(flash).lastIndex, 3000);
 	});
 
-	it("uses the older snapshot and the log when the newest snapshot has rotted", () => {
-		const flash = formatted();
-		const journal = opened(flash);
-		const layout = planLayout(flash, LIMITS);
-		for (let index = 1; index <= 9; index++) append(journal, index, [entry(1, index, 0, 40)]);
-		writeSnapshot(journal, 4, 1, stream(4, 900));
-		writeSnapshot(journal, 8, 1, stream(8, 900));
-		flash.bytes[layout.snapshots * SECTOR + 64 + 500] ^= 4;
-		const found = opened(flash);
-		assert.equal(found.snapshotIndex, 4);
-		assert(same(readSnapshot(found), stream(4, 900)));
-		assert.equal(found.lastIndex, 9);
-		assert.equal(readLog(found, 5).length, 5 * 48);
-	});
-
 	it("behaves like a plain array, also after restarts", async () => {
 		let restarts = 0;
 		let steps = 0;

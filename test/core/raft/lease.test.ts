@@ -9,7 +9,7 @@ import { DONE } from "../../../core/reasons.ts";
 import { leaderAgeMs } from "../../../core/replica/calls/node-reads.ts";
 import { AGE_UNKNOWN } from "../../../core/wire/client-messages.ts";
 import { cases } from "../../cases.ts";
-import { World } from "./world.ts";
+import { led, World } from "./world.ts";
 
 interface Round {
 	readonly round: number;
@@ -111,9 +111,7 @@ describe("leases", () => {
 	});
 
 	it("count only voters that hold the configuration in force", () => {
-		const world = new World(3, {}, 1, { leaseMs: 1000 });
-		world.elect(1);
-		world.heartbeat(1);
+		const world = led(3, { leaseMs: 1000 });
 		const { raft } = world.member(1);
 		assert.ok(holdsLease(raft));
 		raft.configuration.index = raft.log.lastIndex + 1;
@@ -121,9 +119,7 @@ describe("leases", () => {
 	});
 
 	it("end when the leader was suspended, and when it gives them up", () => {
-		const world = new World(3, {}, 1, { leaseMs: 1000 });
-		world.elect(1);
-		world.heartbeat(1);
+		const world = led(3, { leaseMs: 1000 });
 		const { raft } = world.member(1);
 		assert.ok(holdsLease(raft));
 		paused(raft);
@@ -137,9 +133,7 @@ describe("leases", () => {
 	});
 
 	it("are respected by a voter whose clock stood still, because it does not know when it last heard the leader", () => {
-		const world = new World(3, {}, 1, { leaseMs: 1000 });
-		world.elect(1);
-		world.heartbeat(1);
+		const world = led(3, { leaseMs: 1000 });
 		const { raft } = world.member(2);
 		assert.equal(leaderAgeMs(raft), 0);
 		paused(raft);

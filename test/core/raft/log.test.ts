@@ -3,9 +3,8 @@ import * as fc from "fast-check";
 import { ENTRY_COMMAND, ENTRY_NO_OP } from "../../../core/entry.ts";
 import { PROFILE_S } from "../../../core/limits.ts";
 import { Log, MALFORMED } from "../../../core/raft/data/log.ts";
-import { Message } from "../../../core/raft/data/messages.ts";
 import { cases } from "../../cases.ts";
-import { entryOf } from "./forged.ts";
+import { entryOf, messageOf } from "./forged.ts";
 
 const LIMITS = Object.freeze({
 	...PROFILE_S,
@@ -16,18 +15,6 @@ const LIMITS = Object.freeze({
 	logReserveEntries: 4,
 	termRuns: 16,
 });
-
-function messageOf(entries: number[][]): Message {
-	const message = new Message(new Uint8Array(3000));
-	message.offset = 11;
-	let at = 11;
-	for (const entry of entries) {
-		message.bytes.set(entry, at);
-		at += entry.length;
-	}
-	message.length = at - 11;
-	return message;
-}
 
 function payloadOf(length: number, seed: number): number[] {
 	return Array.from({ length }, (_, i) => (seed * 31 + i * 7) & 0xff);

@@ -69,8 +69,7 @@ describe("a node that has lost an entry and hears no leader", () => {
 		const { cluster } = lost.world;
 		const leader = lost.world.member(1);
 		assert.equal(lost.world.propose(1, 4), DONE);
-		cluster.work(leader);
-		lost.world.settle();
+		lost.world.work(1);
 		cluster.takeSnapshot(leader, 0);
 		sendSnapshotChunk(leader.raft, lost.node.slot, 8);
 		cluster.work(leader);

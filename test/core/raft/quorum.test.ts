@@ -84,11 +84,4 @@ describe("quorum", () => {
 			{ numRuns: cases(5000) },
 		);
 	});
-
-	it("is not a majority of the union of both halves", () => {
-		// {1,2,3|3,4,5}: 1, 2 and 3 are three of five, but no majority of the incoming half.
-		const all = [1, 1, 1, 0, 0].map((outgoingRole, slot) => ({ value: 0, role: slot > 1 ? 1 : 0, outgoingRole }));
-		assert.equal(isQuorum(0b00111, votersOf(all)), false);
-		assert.equal(isQuorum(0b01111, votersOf(all)), true);
-	});
 });

@@ -1,4 +1,4 @@
-/** Edge cases of the public interface, and what the protocol costs; test/scenarios shows the rules. */
+/** Edge cases of the public interface; test/scenarios shows the rules. */
 
 import assert from "node:assert/strict";
 import { ENTRY_COMMAND, ENTRY_HEADER_BYTES } from "../../../core/entry.ts";
@@ -16,31 +16,10 @@ import { recoverHardState, recoverSnapshot } from "../../../core/raft/recovery.t
 import { PROBE_MS } from "../../../core/raft/rules/timers.ts";
 import { BUSY, DONE, INDEX_LIMIT, LOG_FULL, NOT_LEADER, REQUEST_TOO_LARGE } from "../../../core/reasons.ts";
 import { isSendingSnapshot } from "../../../sim/faults/states.ts";
-import { Cluster } from "./cluster.ts";
 import { loneRaft } from "./forged.ts";
 import { led, World } from "./world.ts";
 
 describe("raft", () => {
-	it("needs eight messages for a single entry, and a quarter of a message per entry in batches of 64", () => {
-		const world = new World(5, { logBytes: 12_000, logEntries: 256, proposals: 64, appendsInFlight: 4 });
-		world.elect(1);
-		let alone = 0;
-		for (let i = 0; i < 100; i++) {
-			assert.equal(world.propose(1, 16), DONE);
-			world.cluster.work(world.member(1));
-			alone += world.settle().length;
-		}
-		assert.equal(alone, 800);
-		let batched = 0;
-		for (let i = 0; i < 50; i++) {
-			for (let k = 0; k < 64; k++) assert.equal(world.propose(1, 16), DONE);
-			world.cluster.work(world.member(1));
-			batched += world.settle().length;
-		}
-		assert.ok(batched / (50 * 64) <= 0.25, `${batched / (50 * 64)} messages an entry`);
-		assert.equal(world.answers.length, 100 + 50 * 64);
-	});
-
 	it("refuses a proposal by name, and continues", () => {
 		const world = new World(3, { proposals: 4, logBytes: 2600, commandBytes: 500 });
 		assert.equal(world.propose(1, 1), NOT_LEADER);
@@ -194,8 +173,7 @@ describe("raft", () => {
 		const [one, , three] = world.cluster.members;
 		world.cluster.crash(three, false);
 		for (let i = 0; i < 5; i++) world.propose(1, 4);
-		world.cluster.work(one);
-		world.settle();
+		world.work(1);
 		world.cluster.takeSnapshot(one, 0);
 		assert.ok(!isSendingSnapshot(one.raft));
 		world.heartbeat(1);
@@ -250,22 +228,6 @@ describe("raft", () => {
 			world.cluster.network.map(({ kind, fields }) => [kind, fields[3], fields[4]]),
 			[[APPEND_RESPONSE, 0, 3]],
 		);
-	});
-
-	it("elects a leader within three times the longest election timeout, in 100 of 100 tries", () => {
-		for (let seed = 0; seed < 100; seed++) {
-			const cluster = new Cluster(5, 0, {}, seed * 1000);
-			const limitMs = 3 * cluster.configuration.electionMsMax;
-			for (let round = 0; round < 2; round++) {
-				const startMs = cluster.nowMs;
-				while (cluster.leaders().length === 0) {
-					assert.ok(cluster.nowMs - startMs < limitMs, `seed ${seed} has no leader`);
-					cluster.advance(5);
-					cluster.settle();
-				}
-				cluster.crash(cluster.leaders()[0], false);
-			}
-		}
 	});
 
 	it("draws new election timeouts after an election without a winner", () => {

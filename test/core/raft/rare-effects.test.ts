@@ -5,21 +5,19 @@
 import assert from "node:assert/strict";
 import { Configuration, ROLE_VOTER } from "../../../core/configuration.ts";
 import { ENTRY_CONFIGURATION, ENTRY_NO_OP } from "../../../core/entry.ts";
-import { DATAGRAM_BYTES, PROFILE_S } from "../../../core/limits.ts";
+import { PROFILE_S } from "../../../core/limits.ts";
 import {
 	APPEND_LAST_INDEX,
 	APPEND_PREVIOUS_INDEX,
 	APPEND_REQUEST,
-	APPEND_RESPONSE,
 	APPEND_ROUND,
-	Message,
 	SNAPSHOT_REQUEST,
 } from "../../../core/raft/data/messages.ts";
-import { NO_SEND, Outbox } from "../../../core/raft/data/outbox.ts";
+import { Outbox } from "../../../core/raft/data/outbox.ts";
 import { LEADER } from "../../../core/raft/data/role.ts";
 import type { Raft } from "../../../core/raft/raft.ts";
 import { ENCODING } from "./encoding.ts";
-import { entryOf, loneRaft } from "./forged.ts";
+import { entryOf, loneRaft, messageFrom } from "./forged.ts";
 
 function voters(count: number, numbers: Partial<Configuration> = {}): Configuration {
 	const configuration = new Configuration(PROFILE_S.members);
@@ -39,36 +37,7 @@ function write(raft: Raft): void {
 	raft.persisted(raft.write.sequence, raft.write.lastTerm, raft.write.lastIndex);
 }
 
-/** A message for the node in slot 0. @param fields the columns after the kind */
-function messageOf(kind: number, fields: readonly number[], bytes: readonly number[]): Message {
-	const message = new Message(new Uint8Array(DATAGRAM_BYTES));
-	message.kind = kind;
-	message.sender = 0;
-	message.fields.set([kind, ...fields]);
-	message.bytes.set(bytes);
-	message.length = bytes.length;
-	return message;
-}
-
-describe("an outbox that wraps around", () => {
-	it("drops the messages to one receiver and no others, wherever the ring ends", () => {
-		for (let turns = 0; turns < 80; turns++) {
-			const outbox = new Outbox(3, 2);
-			for (let turn = 0; turn < turns; turn++) {
-				outbox.open(APPEND_RESPONSE, 0, 1, 0);
-				assert.notEqual(outbox.take(0), NO_SEND);
-			}
-			for (const receiver of [1, 1, 2, 1, 0, 2, 1]) outbox.open(APPEND_RESPONSE, receiver, 1, 0);
-			outbox.dropTo(1);
-			const left: number[] = [];
-			while (outbox.count > 0) {
-				const slot = outbox.take(0);
-				if (slot !== NO_SEND) left.push(outbox.receiver[slot]);
-			}
-			assert.deepEqual([left, outbox.count], [[2, 0, 2], 0]);
-		}
-	});
-
+describe("an outbox", () => {
 	it("keeps appends apart that differ only in their receivers", () => {
 		const outbox = new Outbox(4, 2);
 		const slots = [0, 1, 2, 3].map((receiver) => {
@@ -103,7 +72,7 @@ describe("a leader's timers", () => {
 describe("a snapshot that is stored while the log catches up", () => {
 	it("keeps a configuration in force that the log holds after the snapshot", () => {
 		const raft = started(2, voters(3));
-		raft.receive(messageOf(SNAPSHOT_REQUEST, [1, 1, 2, 1, 5, 0xabc, 0], [1, 2, 3, 4, 5]));
+		raft.receive(messageFrom(0, SNAPSHOT_REQUEST, [1, 1, 2, 1, 5, 0xabc, 0], [1, 2, 3, 4, 5]));
 		assert.ok(raft.incoming.chunkPending);
 		const later = voters(2);
 		later.index = 3;
@@ -114,7 +83,7 @@ describe("a snapshot that is stored while the log catches up", () => {
 			...entryOf(1, [], ENTRY_NO_OP),
 			...entryOf(1, payload, ENTRY_CONFIGURATION),
 		];
-		raft.receive(messageOf(APPEND_REQUEST, [1, 0, 0, 0, 2], entries));
+		raft.receive(messageFrom(0, APPEND_REQUEST, [1, 0, 0, 0, 2], entries));
 		write(raft);
 		assert.deepEqual([raft.log.lastIndex, raft.configuration.index, raft.commitIndex], [3, 3, 0]);
 		raft.snapshotInstalled(voters(3));

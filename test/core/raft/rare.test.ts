@@ -11,7 +11,6 @@ import {
 	APPEND_FULL,
 	APPEND_REQUEST,
 	APPEND_RESPONSE,
-	Message,
 	SNAPSHOT_REQUEST,
 	SNAPSHOT_RESPONSE,
 } from "../../../core/raft/data/messages.ts";
@@ -21,17 +20,10 @@ import { TermRuns } from "../../../core/raft/data/term-runs.ts";
 import { recoverHardState, recoverSnapshot } from "../../../core/raft/recovery.ts";
 import { isReceivingSnapshot } from "../../../core/raft/rules/snapshot.ts";
 import { DONE, LOG_FULL } from "../../../core/reasons.ts";
-import { entryOf, loneRaft } from "./forged.ts";
+import { entryOf, loneRaft, messageFrom, messageOf } from "./forged.ts";
 import { World } from "./world.ts";
 
 const entry = (term: number, length = 1) => entryOf(term, new Uint8Array(length).fill(65));
-
-function messageOf(entries: number[][]): Message {
-	const bytes = entries.flat();
-	const message = new Message(Uint8Array.from(bytes));
-	message.length = bytes.length;
-	return message;
-}
 
 /** Columns of the answers that a member has sent, without their terms. */
 function sent(world: World): number[][] {
@@ -151,11 +143,7 @@ describe("numbers of 2^31 and above", () => {
 			recoverSnapshot(raft, edge - 2, term - 1, 10, 1);
 			raft.start(0);
 			const bytes = [...entry(term - 1), ...entry(term), ...entry(term + 1), ...entry(term + 1)];
-			const message = new Message(Uint8Array.from(bytes));
-			message.kind = APPEND_REQUEST;
-			message.length = bytes.length;
-			message.fields.set([APPEND_REQUEST, term + 1, edge - 2, term - 1, edge + 1, 1]);
-			raft.receive(message);
+			raft.receive(messageFrom(0, APPEND_REQUEST, [term + 1, edge - 2, term - 1, edge + 1, 1], bytes));
 			assert.deepEqual([raft.log.lastIndex, raft.log.lastTerm], [edge + 2, term + 1]);
 			assert.equal(raft.commitIndex, edge + 1);
 			assert.equal(raft.log.termAt(edge), term);
@@ -250,8 +238,7 @@ describe("a leader", () => {
 		const one = world.member(1);
 		cluster.crash(world.member(3), false);
 		for (let i = 0; i < 5; i++) world.propose(1, 4);
-		cluster.work(one);
-		world.settle();
+		world.work(1);
 		cluster.takeSnapshot(one, 0);
 		for (let i = 0; i < 2; i++) world.heartbeat(1);
 		const { progress } = one.raft;
@@ -260,8 +247,7 @@ describe("a leader", () => {
 		assert.deepEqual([progress.state[2], progress.paused[2]], [SNAPSHOT, 0]);
 		// A response about a newer snapshot that this leader has not offered to the peer yet.
 		world.propose(1, 4);
-		cluster.work(one);
-		world.settle();
+		world.work(1);
 		cluster.takeSnapshot(one, 0);
 		world.packet(SNAPSHOT_RESPONSE, 3, 1, [1, 1, one.raft.snapshot.index, 16]);
 		assert.equal(progress.snapshotOffset[2], 0);
@@ -278,18 +264,10 @@ describe("an incoming snapshot", () => {
 		readonly raft = this.member.raft;
 		/** The term of the snapshots. */
 		readonly configuration = this.world.cluster.configuration;
-		private readonly message = new Message(new Uint8Array(200));
 
 		/** @param fields the columns from the term on */
 		receive(kind: number, sender: number, fields: number[], bytes: number[]): void {
-			const { message } = this;
-			message.kind = kind;
-			message.sender = sender - 1;
-			message.fields.set([kind, ...fields]);
-			message.offset = 0;
-			message.length = bytes.length;
-			message.bytes.set(bytes);
-			this.raft.receive(message);
+			this.raft.receive(messageFrom(sender - 1, kind, fields, bytes));
 		}
 
 		/** A chunk of one of two snapshots. */

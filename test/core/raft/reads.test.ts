@@ -2,13 +2,11 @@
 import assert from "node:assert/strict";
 import { Reads } from "../../../core/raft/data/reads.ts";
 import { DONE } from "../../../core/reasons.ts";
-import { World } from "./world.ts";
+import { led } from "./world.ts";
 
 describe("linearizable reads", () => {
 	it("are served, however many of them a leader completes between two checks of its quorum", () => {
-		const world = new World(3);
-		world.elect(1);
-		world.heartbeat(1);
+		const world = led();
 		const leader = world.member(1);
 		// Reads wait in a ring. After a whole number of rounds, the ring begins where it began before.
 		for (let reads = 1; reads <= leader.raft.limits.reads; reads++) {

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { Configuration, ROLE_LEARNER, ROLE_VOTER } from "../../../core/configuration.ts";
 import { ADDRESS_TAKEN, DONE } from "../../../core/reasons.ts";
 import { hearVoters } from "./heard.ts";
-import { World } from "./world.ts";
+import { led } from "./world.ts";
 
 const ADDRESS = 0x0a4d0000;
 const PORT = 7000;
@@ -14,12 +14,10 @@ const THREE: readonly Row[] = [1, 2, 3].map((id) => [id, 1, ROLE_VOTER, ADDRESS 
 
 /** A leader that knows the addresses of its members. */
 class Asked {
-	private readonly world = new World(3);
+	readonly world = led();
 	private call = 100;
 
 	constructor(rows = THREE) {
-		this.world.elect(1);
-		this.world.heartbeat(1);
 		assert.equal(this.change(rows), DONE);
 	}
 
@@ -32,8 +30,7 @@ class Asked {
 		next.copyNumbers(configuration);
 		const reason = cluster.change(leader, this.call++, next, configuration.index);
 		hearVoters(leader.raft);
-		cluster.work(leader);
-		this.world.settle();
+		this.world.work(1);
 		return reason;
 	}
 }
@@ -86,7 +83,7 @@ describe("a change of the members", () => {
 
 	it("accepts two existing members at one address, which older builds allowed", () => {
 		const asked = new Asked([one, two, [3, 1, ROLE_VOTER, 0, 0]]);
-		const { configuration } = (asked as unknown as { world: World }).world.member(1).raft;
+		const { configuration } = asked.world.member(1).raft;
 		configuration.addresses[2] = ADDRESS + 2;
 		configuration.ports[2] = PORT;
 		const beside: Row = [3, 1, ROLE_VOTER, ADDRESS + 2, PORT];

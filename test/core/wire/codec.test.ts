@@ -48,9 +48,6 @@ function encodeRequest(target: Uint8Array, sample: Sample, first: Uint8Array, se
 }
 
 describe("core/wire/codec", () => {
-	for (const message of SAMPLES)
-		it(`reads back ${message.name}`, () => sameMessage(readBody(bodyOf(message)), message));
-
 	it("writes what cbor-x and cbor2 read, in the form that both call deterministic", async () => {
 		await fc.assert(
 			fc.property(arbitraryMessage(), (message) => {

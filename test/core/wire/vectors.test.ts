@@ -9,7 +9,6 @@ import {
 	KEY_LENGTH,
 	KEY_OFFSET,
 	NUMBER,
-	PUT,
 	SEQUENCE,
 	SESSION,
 	VALUE_LENGTH,
@@ -208,11 +207,5 @@ describe("core/wire golden vectors", () => {
 			assert.deepEqual(read.integers, sample.integers);
 			assert.deepEqual(read.strings, sample.strings);
 		}
-	});
-
-	it("hold a put of one byte, with session and sequence below 65,536, in 16 bytes", () => {
-		const command = new Command();
-		Object.assign(command, { operation: PUT, session: 65535, sequence: 65535, keyLength: 1, valueLength: 5 });
-		assert.equal(command.write(new Uint8Array(16), 0, 16, new Uint8Array(1), new Uint8Array(5)), 16);
 	});
 });

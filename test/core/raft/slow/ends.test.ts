@@ -100,8 +100,7 @@ function recover(world: World): void {
 	const leader = cluster.members.find(({ raft }) => raft.role === LEADER);
 	assert.ok(leader !== undefined, "nobody leads");
 	assert.equal(world.propose(leader.id, 3), DONE);
-	cluster.work(leader);
-	world.settle();
+	world.work(leader.id);
 	world.heartbeat(leader.id);
 	for (const member of cluster.members) assert.equal(member.raft.appliedIndex, leader.raft.log.lastIndex);
 }
@@ -206,11 +205,9 @@ describe("extreme messages", () => {
 		world.cluster.crash(world.member(3), false);
 		for (let i = 0; i < 40; i++) {
 			world.propose(1, 20);
-			world.cluster.work(leader);
-			world.settle();
+			world.work(1);
 		}
-		world.cluster.work(leader);
-		world.settle();
+		world.work(1);
 		world.cluster.takeSnapshot(leader, 0);
 		for (let i = 0; i < 20; i++) world.heartbeat(1);
 		const { raft } = leader;
