@@ -1,5 +1,5 @@
 /** `net record -`. The launcher records in a file, so that a slow reader cannot hold up the boards' network. */
-import { createReadStream, mkdtempSync, rmSync } from "node:fs";
+import { createReadStream, mkdtempDisposableSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -22,14 +22,10 @@ async function follow(path: string, output: Output, signal: AbortSignal): Promis
 
 export function printFrames(output: Output): Promise<void> {
 	return untilEnded(async (signal) => {
-		const folder = mkdtempSync(join(tmpdir(), "balsa-frames-"));
-		const path = join(folder, "frames.pcap");
-		try {
-			await control({ command: "net", action: "record", path });
-			await follow(path, output, signal);
-			output.error(await control({ command: "net", action: "stop-recording" }));
-		} finally {
-			rmSync(folder, { recursive: true });
-		}
+		using folder = mkdtempDisposableSync(join(tmpdir(), "balsa-frames-"));
+		const path = join(folder.path, "frames.pcap");
+		await control({ command: "net", action: "record", path });
+		await follow(path, output, signal);
+		output.error(await control({ command: "net", action: "stop-recording" }));
 	});
 }

@@ -4,9 +4,9 @@
  */
 import { basename, join } from "node:path";
 import { buildImage } from "../../host/build/esp32/firmware.ts";
-import { BuildFailed, EXIT_NO_SDK, withSdk } from "../../host/build/moddable/build.ts";
+import { EXIT_NO_SDK, withSdk } from "../../host/build/moddable/build.ts";
 import { findEspIdf, findSdk, whereSought } from "../../host/build/moddable/installed.ts";
-import { findUnchecked, INSTALL_IDF } from "../../host/build/moddable/release.ts";
+import { INSTALL_IDF } from "../../host/build/moddable/release.ts";
 import { manifestOf, type Variant } from "../../host/build/moddable/sdkconfig.ts";
 import { interpreterOption, targetCommand, valuesArgument } from "../../host/build/moddable/target-command.ts";
 import { FLASH_BAUD, prepareEspIdf, shellPrefix } from "../../host/build/moddable/tools.ts";
@@ -17,19 +17,15 @@ const command = targetCommand(
 	"Builds the firmware for an ESP32 board with the Moddable SDK and ESP-IDF, and checks the image.",
 )
 	.addArgument(valuesArgument())
-	.addOption(interpreterOption().conflicts("translated"))
-	.option("--translated", "translate the functions to compact code, which is the default; fail with an unchecked SDK")
+	.addOption(interpreterOption())
 	.parse();
 const [target, ...values] = command.args;
-const options = command.opts<Variant & { interpreter?: boolean; translated?: boolean }>();
+const options = command.opts<Variant & { interpreter?: boolean }>();
 
 async function build(sdk: string, scratch: string): Promise<number> {
-	const { flash, interpreter, profile, translated } = options;
-	const unchecked = findUnchecked(sdk);
-	if (unchecked !== undefined && translated) throw new BuildFailed(unchecked);
+	const { flash, interpreter, profile } = options;
 	const order = { ...options, target, values, manifest: join(ROOT, manifestOf(options)), warn: console.error };
-	const kind = (translated && "translated") || (interpreter && "interpreter");
-	const words = [basename(target), profile === "F" && "f", kind, flash && `${flash}mb`];
+	const words = [basename(target), profile === "F" && "f", interpreter && "interpreter", flash && `${flash}mb`];
 	const folder = join(BUILD, "esp32", words.filter(Boolean).join("-"));
 	const { environment, problems } = prepareEspIdf();
 	for (const problem of problems) console.error(problem);

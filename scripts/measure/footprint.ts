@@ -138,7 +138,6 @@ const { board, esp32, interpreter, json, profile, pump, sealed, spare, stack } =
 		"--interpreter",
 		"measure the plain engine, without compact code (with --board, --esp32, --pump, --spare or --stack)",
 	)
-	.addOption(new Option("--translated", "the image has compact code, which is the default").conflicts("interpreter"))
 	.addOption(new Option("--pump <profile>", "as --esp32, with examples/pump and a full store").choices(["A", "M", "F"]))
 	.option("--spare", "print what the spare path takes of XS, and what it allocates in an outage")
 	.option("--stack", "run the whole firmware and an application on RV32IMC, and print the peak of the machine stack")

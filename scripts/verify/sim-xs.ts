@@ -62,25 +62,12 @@ const program = npmCommand(
 			"memory",
 		]),
 	)
-	.addOption(
-		new Option("--interpreter", "run the plain engine, without compact code").conflicts([
-			"engine",
-			"natives",
-			"translated",
-			"exits",
-		]),
-	)
-	.addOption(new Option("--natives", "run compact code, which is the default").conflicts("engine"))
-	.addOption(new Option("--translated", "the same as --natives").conflicts("engine"))
-	.addOption(new Option("--exits <builds>", "the same as --natives").argParser(integer(1, 1000)).conflicts("engine"))
+	.addOption(new Option("--interpreter", "run the plain engine, without compact code").conflicts("engine"))
 	.addOption(
 		new Option("--sdk", "run in the engine of the SDK that $MODDABLE names, translated as for an ESP32").conflicts([
 			"engine",
 			"board",
 			"memory",
-			"translated",
-			"exits",
-			"natives",
 			"interpreter",
 		]),
 	)

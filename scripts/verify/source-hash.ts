@@ -25,23 +25,14 @@ function filesOf(path: string, root: string): string[] {
 
 /**
  * @param paths files or folders, from the root, in any order
- * @returns twelve hexadecimal digits
+ * @returns where a sweep of this source begins: each change tries new seeds, and a failure can be repeated
  * @throws Error if a path does not exist
  */
-export function sourceHash(paths: readonly string[], root = ROOT): string {
+export function firstSeedOf(paths: readonly string[], root = ROOT): number {
 	const hash = createHash("sha256");
 	for (const file of [...new Set(paths.flatMap((path) => filesOf(path, root)))].sort()) {
 		const bytes = readFileSync(join(root, file));
 		hash.update(`${file}\0${bytes.length}\0`).update(bytes);
 	}
-	return hash.digest("hex").slice(0, 12);
-}
-
-function seedOf(hash: string): number {
-	return 1 + (Number.parseInt(hash, 16) % FIRST_SEED_MAX);
-}
-
-/** @returns where a sweep of this source begins: each change tries new seeds, and a failure can be repeated */
-export function firstSeedOf(paths: readonly string[], root = ROOT): number {
-	return seedOf(sourceHash(paths, root));
+	return 1 + (hash.digest().readUIntBE(0, 6) % FIRST_SEED_MAX);
 }

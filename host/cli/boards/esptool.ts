@@ -1,6 +1,6 @@
 /** Writes an image to a board with esptool, and protects the board's journal from another partition table and from an erase. */
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempDisposableSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { readLimited } from "../../../platform/node/files/limited-file.ts";
@@ -70,14 +70,10 @@ function release(flashing: Flashing, port: string): void {
 
 /** The board stays in its boot loader, because a person may have brought it there with its buttons. */
 function readFlash(flashing: Flashing, port: string, offset: string, bytes: number): Buffer {
-	const scratch = mkdtempSync(join(tmpdir(), "balsa-flash-"));
-	try {
-		const file = join(scratch, "read.bin");
-		esptool(flashing, port, ["--after", "no-reset", "read-flash", offset, `${bytes}`, file]);
-		return readFileSync(file);
-	} finally {
-		rmSync(scratch, { recursive: true, force: true });
-	}
+	using scratch = mkdtempDisposableSync(join(tmpdir(), "balsa-flash-"));
+	const file = join(scratch.path, "read.bin");
+	esptool(flashing, port, ["--after", "no-reset", "read-flash", offset, `${bytes}`, file]);
+	return readFileSync(file);
 }
 
 /** A member does not find a journal that has moved. It finds one that has only another size, and says why it cannot open it. */

@@ -1,5 +1,5 @@
 /** All that differs between real and emulated boards. */
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempDisposableSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { buildImage } from "../../../host/build/esp32/firmware.ts";
@@ -34,12 +34,8 @@ export interface Bench {
 }
 
 async function inScratch<Result>(work: (folder: string) => Promise<Result>): Promise<Result> {
-	const folder = mkdtempSync(join(tmpdir(), "balsa-hardware-"));
-	try {
-		return await work(folder);
-	} finally {
-		rmSync(folder, { recursive: true, force: true });
-	}
+	using folder = mkdtempDisposableSync(join(tmpdir(), "balsa-hardware-"));
+	return await work(folder.path);
 }
 
 /**

@@ -1,6 +1,6 @@
 /** The engines that can run a simulation: this process, and XS on this machine or on an emulated processor. */
 import { once } from "node:events";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempDisposableSync, rmSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { createInterface } from "node:readline";
 import { PassThrough } from "node:stream";
@@ -81,15 +81,11 @@ export function xsEngine(
 		name: `xs-${target} ${memoryName}${isInterpreted ? ", interpreter" : ""}`,
 		async ask(request, told = () => {}) {
 			mkdirSync(BUILD, { recursive: true });
-			const folder = mkdtempSync(join(BUILD, "sim-xs-"));
-			try {
-				const built = building.then(() => build(target, { isInterpreted, memory }, request, folder));
-				building = built.catch(() => {});
-				const path = await built;
-				return await answerOf(target, path, told);
-			} finally {
-				rmSync(folder, { recursive: true, force: true });
-			}
+			using folder = mkdtempDisposableSync(join(BUILD, "sim-xs-"));
+			const built = building.then(() => build(target, { isInterpreted, memory }, request, folder.path));
+			building = built.catch(() => {});
+			const path = await built;
+			return await answerOf(target, path, told);
 		},
 	};
 }

@@ -2,7 +2,7 @@
  * The XS of an ESP32, from the Moddable SDK and without our changes to the interpreter. Its program `xst` has no natives of
  * ours, so core/bytes.ts runs as JavaScript there.
  */
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempDisposableSync, readdirSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { build, type Plugin } from "esbuild";
@@ -24,15 +24,11 @@ export const WITHOUT_BOARD: Plugin = {
 
 /** @param contents a module whose imports start at the repository's root */
 async function runModule(xst: string, contents: string) {
-	const folder = mkdtempSync(join(tmpdir(), "balsa-xst-"));
-	const outfile = join(folder, "main.js");
-	try {
-		const stdin = { contents, resolveDir: ROOT };
-		await build({ stdin, outfile, bundle: true, format: "esm", target: "es2022", plugins: [WITHOUT_BOARD] });
-		return await run(xst, ["-m", outfile]);
-	} finally {
-		rmSync(folder, { recursive: true, force: true });
-	}
+	using folder = mkdtempDisposableSync(join(tmpdir(), "balsa-xst-"));
+	const outfile = join(folder.path, "main.js");
+	const stdin = { contents, resolveDir: ROOT };
+	await build({ stdin, outfile, bundle: true, format: "esm", target: "es2022", plugins: [WITHOUT_BOARD] });
+	return await run(xst, ["-m", outfile]);
 }
 
 function answerOf({ code, output }: Awaited<ReturnType<typeof run>>, request: Request, told: Told): string[] {

@@ -112,17 +112,13 @@ describe("the builds for an ESP32", () => {
 		assert.deepEqual(readFileSync(join(FOLDER, "xs_esp32.bin")), builtFiles().image);
 	});
 
-	it("builds the portable image with an SDK that is not checked, or refuses --translated", () => {
+	it("builds the portable image with an SDK that is not checked", () => {
 		write("tools/VERSION", `${CHECKED_RELEASE}0\n`);
 		const { status, stderr } = build();
 		assert.equal(status, 0, stderr);
 		assert.match(stderr, UNCHECKED);
 		const log = readFileSync(join(FOLDER, "build.log"), "utf8");
 		assert.ok(log.includes(`manifest ${join(ROOT, "manifest.json")}`), log);
-		rmSync(join(sdks, "tools/VERSION"));
-		const refused = build({}, "--translated");
-		assert.deepEqual([refused.status, refused.stdout], [1, ""]);
-		assert.match(refused.stderr, UNCHECKED);
 	});
 
 	it("keeps the log of a build that fails, and shows its first errors, whatever mcconfig reports", () => {

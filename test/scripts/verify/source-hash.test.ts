@@ -1,30 +1,30 @@
 import assert from "node:assert/strict";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { firstSeedOf, sourceHash } from "../../../scripts/verify/source-hash.ts";
+import { firstSeedOf } from "../../../scripts/verify/source-hash.ts";
 import { temporaryFolder } from "../../folders.ts";
 
 const SOURCE = { "host/a.ts": "a", "examples/pump/main.js": "b" };
 
-/** @returns the hash and the seed of these files, in a new folder */
-function versionOf(files: Record<string, string>, paths = ["host", "examples"]): [string, number] {
+/** @returns the seed of these files, in a new folder */
+function versionOf(files: Record<string, string>, paths = ["host", "examples"]): number {
 	using root = temporaryFolder();
 	for (const [path, text] of Object.entries(files)) {
 		mkdirSync(dirname(join(root.path, path)), { recursive: true });
 		writeFileSync(join(root.path, path), text);
 	}
-	return [sourceHash(paths, root.path), firstSeedOf(paths, root.path)];
+	return firstSeedOf(paths, root.path);
 }
 
 describe("the hash of the source", () => {
-	it("changes, with its seed, when a file is changed, added or renamed", () => {
+	it("gives another seed when a file is changed, added or renamed", () => {
 		const versions = [
 			SOURCE,
 			{ ...SOURCE, "host/a.ts": "A" },
 			{ ...SOURCE, "host/build/c.c": "" },
 			{ "host/b.ts": "a", "examples/pump/main.js": "b" },
-		].flatMap((files) => versionOf(files));
-		assert.equal(new Set(versions).size, 8);
+		].map((files) => versionOf(files));
+		assert.equal(new Set(versions).size, 4);
 	});
 
 	it("ignores docs, other folders, and what builds and editors leave", () => {

@@ -63,7 +63,7 @@ describe("npm run check -- sim-xs", () => {
 		});
 
 	itXs("runs compact code with scarce memory, collects garbage, and ends as Node.js does", () => {
-		const { status, stderr, stdout } = run("--natives", "--seed", "3", "--memory", "scarce");
+		const { status, stderr, stdout } = run("--seed", "3", "--memory", "scarce");
 		assert.equal(status, 0, stdout + stderr);
 		assert.match(stdout, /^seed 3 xs-host scarce: \w+ equal, .* [1-9]\d* collections/m);
 	});
