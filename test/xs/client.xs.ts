@@ -4,8 +4,8 @@ import { Optimistic, SERIALIZABLE } from "../../core/client/optimistic.ts";
 import { deleteRange, transact } from "../../core/client/store-calls.ts";
 import { TransactionBuilder } from "../../core/client/transaction-builder.ts";
 import { DONE } from "../../core/reasons.ts";
-import { CHUNK_BYTES_ALLOCATED, counter, SLOTS_ALLOCATED } from "../../platform/qemu/board";
 import { STEPS, STORM_ANSWERS, STORM_DIGEST, Storm } from "../core/client/storm.ts";
+import { allocatedBy } from "./allocation.ts";
 import { describe, equal, it } from "./harness.ts";
 
 const STEADY_STEPS = 1000;
@@ -36,13 +36,8 @@ describe("client inside XS", () => {
 	it("allocates nothing for calls, retries and answers", () => {
 		const storm = new Storm();
 		storm.run(STEPS);
-		const slots = counter(SLOTS_ALLOCATED);
-		const chunkBytes = counter(CHUNK_BYTES_ALLOCATED);
-		storm.run(STEADY_STEPS);
-		const slotsTaken = counter(SLOTS_ALLOCATED) - slots;
-		const chunkBytesTaken = counter(CHUNK_BYTES_ALLOCATED) - chunkBytes;
-		equal(slotsTaken, 0, "slots");
-		equal(chunkBytesTaken, 0, "chunk bytes");
+		const allocated = allocatedBy(() => storm.run(STEADY_STEPS));
+		equal(allocated, 0);
 	});
 
 	it("allocates nothing for transactions and deletions of ranges", () => {
@@ -51,15 +46,12 @@ describe("client inside XS", () => {
 		const optimistic = new Optimistic(builder);
 		transactOnce(storm, optimistic, builder, 1);
 		storm.run(STEPS);
-		const slots = counter(SLOTS_ALLOCATED);
-		const chunkBytes = counter(CHUNK_BYTES_ALLOCATED);
-		for (let revision = 2; revision < 100; revision++) {
-			transactOnce(storm, optimistic, builder, revision);
-			storm.run(10);
-		}
-		const slotsTaken = counter(SLOTS_ALLOCATED) - slots;
-		const chunkBytesTaken = counter(CHUNK_BYTES_ALLOCATED) - chunkBytes;
-		equal(slotsTaken, 0, "slots");
-		equal(chunkBytesTaken, 0, "chunk bytes");
+		const allocated = allocatedBy(() => {
+			for (let revision = 2; revision < 100; revision++) {
+				transactOnce(storm, optimistic, builder, revision);
+				storm.run(10);
+			}
+		});
+		equal(allocated, 0);
 	});
 });

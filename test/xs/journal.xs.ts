@@ -1,6 +1,7 @@
 /** The journal inside XS: the same bytes on flash as on V8, and no allocation in steady state. */
-import { CHUNK_BYTES_ALLOCATED, counter, SLOTS_ALLOCATED } from "../../platform/qemu/board";
+
 import { DIGEST_OF_LIFE, JournalLife } from "../core/journal/life.ts";
+import { allocatedBy } from "./allocation.ts";
 import { describe, equal, it } from "./harness.ts";
 
 /** The log holds twice as many. A boot writes to no sector that was opened before it. */
@@ -24,10 +25,6 @@ describe("journal", () => {
 			}
 		};
 		work();
-		const slots = counter(SLOTS_ALLOCATED);
-		const chunks = counter(CHUNK_BYTES_ALLOCATED);
-		work();
-		equal(counter(CHUNK_BYTES_ALLOCATED) - chunks, 0);
-		equal(counter(SLOTS_ALLOCATED) - slots, 0);
+		equal(allocatedBy(work), 0);
 	});
 });

@@ -1,7 +1,7 @@
 /** The keys of clients inside XS. */
 import { Keys, keyOfUser } from "../../core/secure/keys.ts";
 import { NATIVE_CIPHER } from "../../platform/native/cipher.ts";
-import { CHUNK_BYTES_ALLOCATED, counter, SLOTS_ALLOCATED } from "../../platform/qemu/board";
+import { allocatedBy } from "./allocation.ts";
 import { describe, equal, it } from "./harness.ts";
 
 describe("a node with a key", () => {
@@ -12,11 +12,10 @@ describe("a node with a key", () => {
 		const keys = new Keys(NATIVE_CIPHER, cluster);
 		keys.set([secret]);
 		keys.directory = { bytes: salts, find: (user) => user };
-		const slots = counter(SLOTS_ALLOCATED);
-		const chunks = counter(CHUNK_BYTES_ALLOCATED);
-		for (let turn = 0; turn < 6; turn++) keys.ofClient(secret.id, 1 + (turn % 2));
-		equal(counter(SLOTS_ALLOCATED) - slots, 0);
-		equal(counter(CHUNK_BYTES_ALLOCATED) - chunks, 0);
+		const allocated = allocatedBy(() => {
+			for (let turn = 0; turn < 6; turn++) keys.ofClient(secret.id, 1 + (turn % 2));
+		});
+		equal(allocated, 0);
 		equal(keys.ofClient(secret.id, 1)?.join(), keyOfUser(NATIVE_CIPHER, cluster, secret, 1, salts.slice(1, 9)).join());
 	});
 });

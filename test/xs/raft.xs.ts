@@ -1,13 +1,8 @@
 /** Consensus inside XS: the same messages as on V8, and no allocation in steady state. */
-import {
-	CHUNK_BYTES_ALLOCATED,
-	COLLECTIONS,
-	counter,
-	microseconds,
-	print,
-	SLOTS_ALLOCATED,
-} from "../../platform/qemu/board";
+
+import { microseconds, print } from "../../platform/qemu/board";
 import { Circle, DIGEST_OF_RUN } from "../core/raft/circle.ts";
+import { allocatedBy } from "./allocation.ts";
 import { describe, equal, it, ok } from "./harness.ts";
 
 const circle = new Circle();
@@ -15,15 +10,8 @@ circle.run();
 
 describe("five bare nodes", () => {
 	it("allocate nothing per message, entry, read or tick", () => {
-		const slots = counter(SLOTS_ALLOCATED);
-		const chunkBytes = counter(CHUNK_BYTES_ALLOCATED);
-		const collections = counter(COLLECTIONS);
-		circle.run();
-		const slotsTaken = counter(SLOTS_ALLOCATED) - slots;
-		const chunkBytesTaken = counter(CHUNK_BYTES_ALLOCATED) - chunkBytes;
-		equal(slotsTaken, 0, "slots");
-		equal(chunkBytesTaken, 0, "chunk bytes");
-		equal(counter(COLLECTIONS) - collections, 0, "collections");
+		const allocated = allocatedBy(() => circle.run());
+		equal(allocated, 0);
 	});
 
 	it("exchange the same messages as on V8", () => {

@@ -8,9 +8,9 @@ import { ConfigurationCodec } from "../../core/wire/configuration.ts";
 import { ACCEPTED } from "../../core/wire/drops.ts";
 import { CLIENT_ID, Frame } from "../../core/wire/frame.ts";
 import { PAGE_END, PAGE_PAIR, PageReader } from "../../core/wire/page.ts";
-import { CHUNK_BYTES_ALLOCATED, counter, SLOTS_ALLOCATED } from "../../platform/qemu/board";
 import { DIGEST_OF_CLIENT, DIGEST_OF_NODE, receiveFrames, SHORT_RUN } from "../core/wire/frames.ts";
 import { PageWriter } from "../core/wire/page-writer.ts";
+import { allocatedBy } from "./allocation.ts";
 import { describe, equal, it } from "./harness.ts";
 
 /** Two members and a client, with everything that a datagram between them needs. */
@@ -94,13 +94,10 @@ describe("core/wire inside XS", () => {
 	it("allocates nothing for a message", () => {
 		const ends = new Ends();
 		ends.all();
-		const slots = counter(SLOTS_ALLOCATED);
-		const chunkBytes = counter(CHUNK_BYTES_ALLOCATED);
-		for (let i = 0; i < 100; i++) ends.all();
-		equal(counter(SLOTS_ALLOCATED) - slots, 0, "slots");
-		equal(counter(CHUNK_BYTES_ALLOCATED) - chunkBytes, 0, "bytes of chunks");
-		const array = new Uint8Array(9);
-		equal(array.length, 9);
-		equal(counter(SLOTS_ALLOCATED) > slots, true, "a counter that never changes would show nothing");
+		const allocated = allocatedBy(() => {
+			for (let i = 0; i < 100; i++) ends.all();
+		});
+		equal(allocated, 0);
+		equal(allocatedBy(() => new Uint8Array(9)) > 0, true, "a counter that never changes would show nothing");
 	});
 });
