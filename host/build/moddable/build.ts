@@ -50,7 +50,9 @@ function adviceFor(output: string): string[] {
 	if (name === undefined) return [];
 	if (name.startsWith("embedded:")) return [`Add the SDK's manifest for ${name} to the include of manifest.json.`];
 	const bare = name.replace(/^\.\/|\.(js|json)$/g, "");
-	return [`If that is a file of yours, add "./${bare}" to the modules of manifest.json, and import it as "${bare}".`];
+	// XS drops the suffix .js, which tsc has made of .ts, but no other.
+	const rename = name.endsWith(".json") ? `, and import it as "${bare}"` : "";
+	return [`If that is a file of yours, add "./${bare}" to the modules of manifest.json${rename}.`];
 }
 
 /** @returns the first errors in a tool's output, each with the lines that follow it; or else its last lines */

@@ -81,6 +81,7 @@ describe("a build that the SDK refuses", () => {
 	it("says what to do about a missing module, and about a comment in JSON", () => {
 		const advice = (output: string) => errorsOf(output).split("\n").at(-1) ?? "";
 		assert.match(advice('### ReferenceError: module "./entities.json" not found'), /add "\.\/entities".*as "entities"/);
+		assert.match(advice('### ReferenceError: module "./window.js" not found'), /add "\.\/window" .* manifest\.json\.$/);
 		assert.match(
 			advice('### ReferenceError: module "embedded:sensor/Probe" not found'),
 			/manifest for embedded:sensor/,
