@@ -29,6 +29,9 @@ async function updateAndReturn({ stage, world }: Operator): Promise<void> {
 		}
 	};
 
+	/** After a restart, the smoke detector says nothing for so long. */
+	const warmUp = () => stage.pass(world.plan.alarms?.site?.warmUpMs ?? 0);
+
 	// A board waits only for the senders that it has read from the store, so a new site may post an alarm twice.
 	await boards.until(() =>
 		boards.all.every(({ cluster }) => cluster.get(SENDERS)?.split(" ").length === boards.all.length),
@@ -42,6 +45,7 @@ async function updateAndReturn({ stage, world }: Operator): Promise<void> {
 
 	// Today's firmware cannot deliver this alarm, which is over when the old firmware takes its place.
 	await install(undefined);
+	await warmUp();
 	phone.faults.add("times out");
 	smoke.isBad = true;
 	await stage.pass(25_000);
@@ -51,6 +55,7 @@ async function updateAndReturn({ stage, world }: Operator): Promise<void> {
 	await hear("smoke", "ended");
 
 	// The old firmware cannot deliver this one.
+	await warmUp();
 	phone.faults.add("refuses");
 	smoke.isBad = true;
 	await stage.pass(10_000);
