@@ -11,8 +11,6 @@ import { Commit, Deletion, EphemeralPut, Put, Read, rejecting } from "./calls/pr
 import { Draft, draftOf, type Transaction } from "./calls/transaction.ts";
 import { Wait } from "./calls/waiting.ts";
 import { Campaign, checkCampaign, type Job, LEAD_OPTIONS, type LeadOptions } from "./job/campaign.ts";
-import { noteCall } from "./job/first-await.ts";
-import { noteRead } from "./job/guesses.ts";
 import { LastBoot } from "./job/lease.ts";
 import { LoneCampaign } from "./job/lone-campaign.ts";
 import type { Output, OutputOptions } from "./job/output.ts";
@@ -63,8 +61,8 @@ function wantsBytes(options?: { readonly bytes?: boolean }): boolean {
 }
 
 /**
- * Starts this board's member of the cluster, and gives the program access to the shared key-value store. A program
- * makes one `Cluster`, and may use it at once: it does not have to wait for the network or for a leader.
+ * Gives the program access to this board's member of the cluster, and to the shared key-value store. A program makes one
+ * `Cluster`, and may use it at once: it does not have to wait for the network or for a leader.
  *
  * Each member keeps a local copy of the store. `get`, `list` and `watch` use that copy, so they also work without a
  * leader, but they may be behind. `read`, `put`, `delete` and `transaction` go to the Raft leader. Up to eight of those
@@ -83,11 +81,14 @@ export class Cluster {
 	#isClosed = false;
 	#hasWarnedBlank = false;
 
-	/** @param hasStore false if the program's own state machine replaces the key-value store */
-	constructor(runtime: Runtime, hasStore: boolean) {
+	/**
+	 * @param hasStore false if the program's own state machine replaces the key-value store
+	 * @param isFirst false if the member has started ahead of the program, with a `Cluster` of its own
+	 */
+	constructor(runtime: Runtime, hasStore: boolean, isFirst = true) {
 		this.#runtime = runtime;
 		this.#hasStore = hasStore;
-		if (hasStore && runtime.side.isMember) runtime.begin(new LastBoot(runtime));
+		if (isFirst && hasStore && runtime.side.isMember) runtime.begin(new LastBoot(runtime));
 	}
 
 	/**
@@ -130,7 +131,11 @@ export class Cluster {
 	 * const id = await cluster.ready();
 	 * trace("board ", id, " is ready\n"); // board 1 is ready
 	 */
-	async ready(options: CallOptions = {}): Promise<number> {
+	ready(options: CallOptions = {}): Promise<number> {
+		return this.#runtime.watched(this.#ready(options));
+	}
+
+	async #ready(options: CallOptions): Promise<number> {
 		this.#check("ready", true);
 		checkCall(options);
 		await new Wait(this.#runtime, "ready", options).until(() => this.#runtime.isReady);
@@ -145,7 +150,8 @@ export class Cluster {
 	 * new value, unless this board was cut off at that very moment. `get`, `list` and `watch` drop a key with a lease
 	 * once no leader has confirmed the copy for the lease's time, or for three election timeouts if that is longer.
 	 *
-	 * What the program writes to an output after it has missed an existing key is void once the copy is there (`Output.write`).
+	 * A board whose program calls `get`, `list` or `watch` without a copy restarts when the copy is there. It takes no
+	 * exclusive job before that. `isReady` tells whether it has one.
 	 * @returns the value, or `undefined` if the key does not exist or the board is not ready
 	 * @example
 	 * trace(cluster.get("pump/mode") ?? "off", "\n"); // off
@@ -155,11 +161,13 @@ export class Cluster {
 	get(key: Data): string | undefined;
 	get(key: Data, options: AsBytes): Uint8Array | undefined;
 	get(key: Data, options?: AsBytes): string | Uint8Array | undefined {
+		const { follower } = this.#runtime;
+		if (follower && options === undefined && typeof key === "string") return follower.get(key, this as never);
 		const bytes = this.#key(key, "get");
 		const asBytes = wantsBytes(options);
 		this.#checkCopy("get");
 		const copy = this.#runtime.side.local();
-		noteRead(this.#runtime, "get", bytes);
+		this.#runtime.noteRead();
 		return copy?.value(bytes, asBytes);
 	}
 
@@ -177,13 +185,14 @@ export class Cluster {
 	list(prefix: Data, options = {}): Iterable<[string, string | Uint8Array]> {
 		this.#check("list", true);
 		this.#checkCopy("list");
-		return this.#runtime.side.pairs(this.#prefix(prefix, "list"), wantsBytes(options));
+		return this.#runtime.side.pairs(this.#prefix(prefix), wantsBytes(options));
 	}
 
 	/**
 	 * Calls a function for each key that begins with a prefix: first with the key's current value, and then after each
 	 * change. The watch follows this board's copy of the store, and survives network outages. After a long one it reports
-	 * only the net changes, not each value in between.
+	 * only the net changes, not each value in between. A member that has its copy reports the existing keys before `watch`
+	 * returns.
 	 *
 	 * To find those changes, the watch keeps the names of its keys in RAM. It hides the same keys as `list`.
 	 * @param onChange gets the key and its value, which is `undefined` if the key was deleted
@@ -202,7 +211,10 @@ export class Cluster {
 		this.#checkCopy("watch");
 		if (typeof onChange !== "function") throw new TypeError("watch needs a function as its second argument");
 		const runtime = this.#runtime;
-		return runtime.begin(new Watcher(runtime, this.#prefix(prefix, "watch"), onChange, wantsBytes(options)));
+		const watcher = runtime.begin(new Watcher(runtime, this.#prefix(prefix), onChange, wantsBytes(options)));
+		// The program's next line may use what the callback keeps in a variable.
+		if (runtime.side.isMember) watcher.turn();
+		return watcher;
 	}
 
 	/**
@@ -217,7 +229,7 @@ export class Cluster {
 	read(key: Data, options?: CallOptions & { readonly bytes?: false }): Promise<string | undefined>;
 	read(key: Data, options: AsBytes & CallOptions): Promise<Uint8Array | undefined>;
 	read(key: Data, options: ReadOptions = {}): Promise<string | Uint8Array | undefined> {
-		return this.#call(() => {
+		return rejecting(() => {
 			const bytes = this.#key(key, "read");
 			const timeoutMs = checkCall(options, { bytes: "boolean" });
 			return new Read(this.#runtime, kept(key, bytes), options.bytes).start(timeoutMs);
@@ -242,7 +254,7 @@ export class Cluster {
 	 * trace(cluster.get("online/1"), "\n"); // yes
 	 */
 	put(key: Data, value: Data, options: PutOptions = {}): Promise<void> {
-		return this.#call(() =>
+		return rejecting(() =>
 			this.#put(kept(key, this.#key(key, "put")), kept(value, valueFrom(value, this.#runtime.host.limits)), options),
 		);
 	}
@@ -257,7 +269,7 @@ export class Cluster {
 			const expiry = new Expiry(runtime, `the put of ${textOf(bytesOfKept(key))}`, {
 				timeoutMs: timeoutMs ?? runtime.calls.timeoutMs,
 			});
-			return runtime.traced(expiry.put(key, value, ttlSeconds));
+			return runtime.watched(expiry.put(key, value, ttlSeconds));
 		}
 		if (!ephemeral) return new Put(runtime, key, value).start(timeoutMs);
 		this.#checkCopy("an ephemeral key");
@@ -274,7 +286,7 @@ export class Cluster {
 	 * trace(await cluster.delete("alarm"), "\n"); // true
 	 */
 	delete(key: Data, options: CallOptions = {}): Promise<boolean> {
-		return this.#call(() =>
+		return rejecting(() =>
 			new Deletion(this.#runtime, kept(key, this.#key(key, "delete"))).start(checkCall(withoutIndex(options))),
 		);
 	}
@@ -294,7 +306,7 @@ export class Cluster {
 	 * trace(isDone, " ", cluster.get("speed"), "\n"); // true 40
 	 */
 	transaction(transaction: Transaction, options: CallOptions = {}): Promise<boolean> {
-		return this.#call(() => {
+		return rejecting(() => {
 			// The transactions of `balsa/recipes` are allowed after `close`, so that a queue worker can finish its current
 			// item.
 			if (!(transaction instanceof Draft)) this.#check("transaction", true);
@@ -322,7 +334,7 @@ export class Cluster {
 	 * 		trace("another board may take over\n");
 	 * 	},
 	 * });
-	 * job.output(4).write(1);
+	 * job.output(4).follow(() => true);
 	 */
 	lead(name: Data, options: Partial<LeadOptions> = {}): Job {
 		const { limits } = this.#runtime.host;
@@ -366,9 +378,11 @@ export class Cluster {
 	 * // Button 2 has been pressed 5 times. The counter's revision is the sum of all presses.
 	 * trace(await cluster.propose(Uint8Array.of(2, 5, 0)), "\n"); // 5
 	 */
-	async propose(command: Data, options: CallOptions = {}): Promise<number> {
-		this.#check("propose", false);
-		return sendCommand(this.#runtime, command, options);
+	propose(command: Data, options: CallOptions = {}): Promise<number> {
+		return rejecting(() => {
+			this.#check("propose", false);
+			return sendCommand(this.#runtime, command, options);
+		});
 	}
 
 	/**
@@ -384,9 +398,11 @@ export class Cluster {
 	 * const [presses] = await cluster.query(Uint8Array.of(2));
 	 * trace(presses, "\n"); // 5
 	 */
-	async query(question: Data, options: CallOptions = {}): Promise<Uint8Array> {
-		this.#check("query", false);
-		return sendQuery(this.#runtime, question, options);
+	query(question: Data, options: CallOptions = {}): Promise<Uint8Array> {
+		return rejecting(() => {
+			this.#check("query", false);
+			return sendQuery(this.#runtime, question, options);
+		});
 	}
 
 	/**
@@ -442,10 +458,6 @@ export class Cluster {
 		this.#runtime.closeAll();
 	}
 
-	#call<Result>(begin: () => Promise<Result>): Promise<Result> {
-		return noteCall(this.#runtime, rejecting(begin));
-	}
-
 	#check(verb: string, needsStore: boolean): void {
 		if (this.#isClosed) throw new ClusterError(CLOSED, verb);
 		if (needsStore !== this.#hasStore)
@@ -457,10 +469,10 @@ export class Cluster {
 			throw new TypeError(`${verb} needs a copy of the store, which a board that is only a client lacks; use read`);
 	}
 
-	#prefix(prefix: Data, verb: "list" | "watch"): Uint8Array {
+	#prefix(prefix: Data): Uint8Array {
 		const bytes = bytesFrom(prefix, "the prefix");
 		this.#runtime.side.local();
-		noteRead(this.#runtime, verb, bytes);
+		this.#runtime.noteRead();
 		return bytes;
 	}
 

@@ -24,6 +24,8 @@ export interface ClusterOptions {
 	 * Give this if your program manages Wi-Fi or Ethernet itself, and start the network before you make the `Cluster`.
 	 * Keep `address` set to the board's IPv4 address in dotted form, or to "" while the board has no address.
 	 *
+	 * Such a program starts before its board has a copy of the store, so it must await `Cluster.ready` before it reads.
+	 *
 	 * The console's commands `wifi` and `ip` then have no effect. Node.js and emulated boards ignore the option.
 	 *
 	 * After five crashes, a board normally starts without its program (safe mode). A program that gives `radio` or
@@ -49,8 +51,7 @@ export interface ClusterOptions {
 	 *
 	 * A program has failed if it crashes within five minutes after a sleep, or crashes five times in a row. After any
 	 * other crash, the board restarts at once. It has also failed if nobody catches the error of an outage or of a full
-	 * store, and no call, timer, input or socket is left that could continue it. A chip detects this last case only with
-	 * Moddable SDK 8.2.3.
+	 * store. A board that never sleeps, and has neither option, then restarts instead.
 	 */
 	readonly retryMs?: number;
 }

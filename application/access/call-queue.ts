@@ -25,7 +25,7 @@ const HURRIED_MS_MIN = 50;
  * A leader that is silent for this long (three Raft heartbeats) is probably dead. Fast retries then stop, because they
  * would only disturb the election.
  */
-const LEADER_SILENCE_MS = 500;
+export const LEADER_SILENCE_MS = 500;
 
 /** What the queue of calls needs from the member or client on which the program runs (side.ts). */
 export interface Caller {

@@ -94,10 +94,6 @@ class Sender implements Activity, Reminders {
 		return true;
 	}
 
-	get isPassive(): boolean {
-		return true;
-	}
-
 	/** The board's total uptime over all boots, which is the clock for all alert timing. */
 	private get nowMs(): number {
 		return this.savedState.bootMs + this.runtime.nowMs;

@@ -29,10 +29,7 @@ interface Order<Result> {
 	result(call: Call): Result;
 }
 
-/**
- * Sends a request to the cluster, and returns a promise of its result.
- * @throws ClusterError BUSY if too many requests are pending
- */
+/** Sends a request to the cluster, and returns a promise of its result. */
 export function promise<Result>(runtime: Runtime, order: Order<Result>): Promise<Result> {
 	return new Ordered(runtime, order).start(order.timeoutMs);
 }
@@ -63,6 +60,9 @@ export abstract class Promised<Result> extends Request implements Activity {
 	 */
 	declare protected answer?: { readonly result: Result; readonly revision: number } | undefined;
 	declare protected isClosed?: boolean;
+	/** What `start` has returned, and when. */
+	declare private promise?: Promise<Result>;
+	declare private startMs: number;
 
 	constructor(runtime: Runtime) {
 		super();
@@ -79,17 +79,15 @@ export abstract class Promised<Result> extends Request implements Activity {
 	 */
 	protected failed?(reason: number): boolean;
 
-	/**
-	 * Queues this request to the cluster.
-	 * @throws ClusterError BUSY if too many requests are pending
-	 */
+	/** Queues this request to the cluster. It fails with BUSY if too many requests are pending. */
 	start(timeoutMs = this.runtime.calls.timeoutMs): Promise<Result> {
 		const { runtime } = this;
-		if (runtime.calls.count >= CALLS_MAX) throw new ClusterError(BUSY, this.subject);
-		const result = new Promise<Result>((resolve) => (this.resolve = resolve));
-		runtime.calls.add(this, runtime.nowMs + timeoutMs);
+		if (runtime.calls.count >= CALLS_MAX) return runtime.refused(new ClusterError(BUSY, this.subject));
+		this.promise = new Promise<Result>((resolve) => (this.resolve = resolve));
+		this.startMs = runtime.nowMs;
+		runtime.calls.add(this, this.startMs + timeoutMs);
 		runtime.begin(this);
-		return runtime.traced(result);
+		return runtime.traced(this.promise);
 	}
 
 	/** Cancels this request unless it is already under way, in which case the program still learns its real outcome. */
@@ -114,6 +112,7 @@ export abstract class Promised<Result> extends Request implements Activity {
 
 	protected reject(error: ClusterError): void {
 		this.isOver = true;
+		if (this.promise) this.runtime.noteFailure(this.promise, this.startMs, error);
 		this.resolve(Promise.reject(error));
 	}
 

@@ -234,10 +234,7 @@ export abstract class Step<Result> extends Promised<Result> {
 		return this.dueMs >= 0;
 	}
 
-	/**
-	 * Makes one attempt.
-	 * @throws ClusterError BUSY if too many calls wait
-	 */
+	/** Makes one attempt, which fails with BUSY if too many calls wait. */
 	once(): Promise<Result> {
 		this.isOnce = true;
 		return this.start(this.timeoutMs);

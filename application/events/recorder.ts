@@ -108,10 +108,6 @@ class EventWriter extends BackgroundRequest implements Activity, EventList {
 		return true;
 	}
 
-	get isPassive(): boolean {
-		return true;
-	}
-
 	protected get subject(): string {
 		return "the list of events";
 	}

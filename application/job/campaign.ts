@@ -90,6 +90,8 @@ export interface Leadership {
 	 * If renewals fail, it is 0 a second before another board may start, and returns if one succeeds in time.
 	 */
 	readonly token: number;
+	/** True while the job runs on this board, with or without a majority. */
+	readonly isRunning: boolean;
 	/**
 	 * Stops competing for the job. If this board holds the job, `onStop` runs first, and then the next board starts
 	 * without waiting for the lease to expire.
@@ -109,7 +111,7 @@ export interface Job extends Leadership {
 	 * or lacks `CONFIG_ESP_TIMER_IN_IRAM`. There a pin may still go off too late during a WPA3 login.
 	 * @example
 	 * const pump = cluster.lead("pump").output(4);
-	 * pump.write(1); // The pin is high only while this board holds the job.
+	 * pump.follow(() => true); // The pin is high only while this board holds the job.
 	 */
 	output(pin: number, options?: OutputOptions): Output;
 	/**
@@ -252,19 +254,28 @@ export class Campaign<Own extends Place = Place> implements Activity, Job {
 		return this.stopsByMs !== 0;
 	}
 
-	private get isRunning(): boolean {
+	private get hasStarted(): boolean {
 		return this.startedMs > 0;
+	}
+
+	get isRunning(): boolean {
+		return this.startedMs > 0 && this.runtime.nowMs < this.untilMs;
+	}
+
+	/** True if the board leaves the job to others, because it is about to restart. */
+	get yields(): boolean {
+		return this.runtime.restartsFor !== undefined;
 	}
 
 	/** True while a fault, or the backoff after it or after a failed start, keeps this board from the job. */
 	protected get isBarred(): boolean {
-		return (this.place.standsBack || this.isHeld || this.fitness?.isBarred) === true && this.isOpen;
+		return (this.place.standsBack || this.isHeld || this.yields || this.fitness?.isBarred) === true && this.isOpen;
 	}
 
 	addProblems(found: readonly Finding[]): readonly Finding[] {
 		const { fitness, outputs } = this;
 		const unfit = fitness && this.isOpen ? fitness.problem() : undefined;
-		const endless = outputs && restProblem(this, outputs);
+		const endless = outputs && (restProblem(this, outputs) ?? outputs.problem(this.name));
 		if (this.failure) noteFailure(this.runtime, this);
 		return plus(unfit || endless ? plus(plus(found, unfit), endless) : found, this.problem());
 	}
@@ -300,7 +311,7 @@ export class Campaign<Own extends Place = Place> implements Activity, Job {
 		if (!this.isOpen && !this.outputs?.find(pin)) throw new ClusterError(CLOSED, "output");
 		if (!this.outputs) {
 			this.outputs = new Outputs(this.runtime, this);
-			if (this.isRunning) this.outputs.untilMs = this.untilMs;
+			if (this.hasStarted) this.outputs.untilMs = this.untilMs;
 		}
 		const isNew = !this.outputs.find(pin);
 		const output = this.outputs.open(pin, options, this.fitness?.wasStalled);
@@ -355,7 +366,6 @@ export class Campaign<Own extends Place = Place> implements Activity, Job {
 	 * @returns the latest time at which to call this method again, or Infinity
 	 */
 	protected run(nowMs: number, untilMs: number, needsNoToken: boolean): number {
-		if (this.runtime.excused && this.outputs?.expectWrites()) this.fitness ??= new Fitness(this.runtime, this);
 		const { fitness, place } = this;
 		this.untilMs = untilMs;
 		if (fitness && this.isOpen) {
@@ -366,19 +376,19 @@ export class Campaign<Own extends Place = Place> implements Activity, Job {
 		const { isBarred } = this;
 		if (isBarred) this.giveUp();
 		if (nowMs >= untilMs || this.outputs?.extend(untilMs) === false) this.lose();
-		if (this.guardedUntilMs) this.guard(nowMs < untilMs && (this.isRunning || this.isStopping));
+		if (this.guardedUntilMs) this.guard(nowMs < untilMs && (this.hasStarted || this.isStopping));
 		if (nowMs < this.stopsByMs) return Math.min(this.stopsByMs, nowMs < untilMs ? untilMs : Infinity);
 		if (this.stopsByMs !== 0) this.endStop();
 		if (place.isLeaving) return isBarred ? place.stayOut(nowMs) : place.withdraw(nowMs, needsNoToken);
 		const token = this.tokenAt(nowMs);
-		if (this.isRunning) this.setToken(token);
+		if (this.hasStarted) this.setToken(token);
 		else if (nowMs < untilMs && !isBarred && (token > 0 || (needsNoToken && this.isWilling))) {
 			this.start(token, nowMs);
 			this.announce(token);
 		}
 		// The token becomes 0 in the turn at which the grace begins.
 		const endMs = place.graceMs > 0 && this.token > 0 ? place.lease.untilMs : untilMs;
-		const dueMs = this.isRunning ? Math.min(endMs, this.outputs?.restedMs ?? Infinity) : Infinity;
+		const dueMs = this.hasStarted ? Math.min(endMs, this.outputs?.restedMs ?? Infinity) : Infinity;
 		return Math.min(place.write(nowMs), dueMs);
 	}
 
@@ -390,7 +400,7 @@ export class Campaign<Own extends Place = Place> implements Activity, Job {
 
 	/** @returns false while this board stops the job, or leaves the job's queue */
 	protected get isWilling(): boolean {
-		return this.isRunning || this.place.isWaiting;
+		return this.hasStarted || this.place.isWaiting;
 	}
 
 	/**
@@ -432,12 +442,12 @@ export class Campaign<Own extends Place = Place> implements Activity, Job {
 
 	private lose(): void {
 		this.outputs?.cut();
-		if (this.isRunning) this.stop();
+		if (this.hasStarted) this.stop();
 	}
 
 	private resign(): void {
 		this.place.leave();
-		if (this.isRunning) this.stop();
+		if (this.hasStarted) this.stop();
 		this.runtime.host.wake();
 	}
 
@@ -460,7 +470,7 @@ export class Campaign<Own extends Place = Place> implements Activity, Job {
 	 */
 	protected announce(token: number): void {
 		const onEnd = (hasSucceeded: boolean, error?: unknown) => {
-			if (!this.isRunning || (this.heldToken !== token && this.heldToken > 0 && token > 0)) return;
+			if (!this.hasStarted || (this.heldToken !== token && this.heldToken > 0 && token > 0)) return;
 			if (hasSucceeded) this.succeed();
 			else this.fail(error);
 		};

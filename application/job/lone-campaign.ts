@@ -17,7 +17,7 @@ import { DONE } from "../../core/reasons.ts";
 import type { Finding } from "../../core/wire/problems.ts";
 import { isRetired, wasRetired } from "../member/roster.ts";
 import { textOf } from "../runtime/data.ts";
-import { excuseOf } from "../runtime/errors.ts";
+import { troubleOf } from "../runtime/errors.ts";
 import { plus } from "../runtime/findings.ts";
 import type { Runtime } from "../runtime/runtime.ts";
 import { Campaign, type LeadOptions } from "./campaign.ts";
@@ -48,10 +48,16 @@ export class LoneCampaign extends Campaign {
 	constructor(runtime: Runtime, place: Place, options: Partial<LeadOptions>) {
 		super(runtime, place, options);
 		this.afterMs = options.allowManyHoldersAfterMs ?? 0;
+		runtime.hasLoneJob = true;
 		this.isRetired = wasRetired(runtime.host);
 		// Count from when the board lost its leader, so that calling `lead` again does not restart the wait of
 		// `allowManyHoldersAfterMs`.
 		this.majorityMs = Math.min(runtime.nowMs, runtime.calls.link.leaderlessSinceMs ?? Infinity);
+	}
+
+	/** Running is this job's safe state. */
+	override get yields(): boolean {
+		return false;
 	}
 
 	override addProblems(found: readonly Finding[]): readonly Finding[] {
@@ -77,16 +83,15 @@ export class LoneCampaign extends Campaign {
 
 	/** This job is meant to run through an outage, which fails each write to the store that `onStart` awaits. */
 	protected override fail(error: unknown): void {
-		if (this.outputs && !this.options.keepOnError && excuseOf(error)) this.doubt = { error, atMs: this.runtime.nowMs };
+		if (this.outputs && !this.options.keepOnError && troubleOf(error)) this.doubt = { error, atMs: this.runtime.nowMs };
 		else super.fail(error);
 	}
 
 	/** Keeps the job if the program has written an output since `onStart` failed. Otherwise that may have ended its loop. */
 	private settle(error: unknown, atMs: number, nowMs: number): void {
-		if (this.startedMs > 0 && this.startedMs <= atMs) {
-			if ((this.outputs?.writtenMs ?? 0) > atMs) this.runtime.host.onUncaught?.(error);
-			else if (nowMs >= atMs + PROOF_MS) super.fail(error);
-			else return;
+		if (this.startedMs > 0 && this.startedMs <= atMs && (this.outputs?.writtenMs ?? 0) <= atMs) {
+			if (nowMs < atMs + PROOF_MS) return;
+			super.fail(error);
 		}
 		this.doubt = undefined;
 	}

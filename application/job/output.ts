@@ -3,11 +3,11 @@
  * may rely on its lease, and the platform switches the pin off at that time, whatever the program does meanwhile.
  */
 import { DRIFT_PER_MILLE } from "../../core/configuration.ts";
+import type { Finding } from "../../core/wire/problems.ts";
 import type { OutputDriver } from "../access/host.ts";
-import { checkOptions, checkRange, WEEK_MS } from "../runtime/data.ts";
+import { checkOptions, checkRange, textOf, WEEK_MS } from "../runtime/data.ts";
 import type { Activity, Runtime } from "../runtime/runtime.ts";
-import { guessesOf } from "./guesses.ts";
-import { Habit } from "./habit.ts";
+import { Follower } from "./follower.ts";
 
 /** The options of `Job.output` and `Cluster.output`. */
 export interface OutputOptions {
@@ -56,16 +56,20 @@ export interface OutputMaker extends OutputRecord {
 /** A pin that Balsa switches off if the program fails. `Job.output` and `Cluster.output` return it. */
 export interface Output {
 	/**
-	 * Says whether the device on the pin should be on. The level is remembered, and applies whenever this board holds the
-	 * job. These are the exceptions:
-	 *
-	 * - A level that follows a `get` or `list` without a copy of the store is void if the copy then has the key. A later
-	 *   write, which may have used that answer through a variable, starts nothing for about 15 s after the copy has
-	 *   arrived, unless the program has read and written again. Write a constant as `1`, and before any `get`.
-	 * - If a job has `onStart`, and the program writes only while it holds the job, the output begins off each time.
-	 * - If the program keeps repeating its level, and stops after an uncaught error of an outage or a full store, the output
-	 *   behaves as if its watchdog had expired. Unless the job has `allowManyHoldersAfterMs`, that also holds for a level that
-	 *   only changes, if the program had awaited the failed call.
+	 * Calls a function now and then, and writes its result. That happens on every board, whether it holds the job or not. The
+	 * first call comes right after the caller has returned. The function must not be `async`. If it throws, the pin goes
+	 * off and the program crashes. A second call of `follow` replaces the function.
+	 * @param level returns the level, as `write` takes it
+	 * @param everyMs the time between two calls, by default 1000
+	 * @example
+	 * const pump = cluster.lead("pump").output(4);
+	 * pump.follow(() => cluster.get("pump/mode") !== "off");
+	 */
+	follow(level: () => number | boolean, everyMs?: number): void;
+	/**
+	 * Says whether the device on the pin should be on. The level stays until the next write, and applies whenever this board
+	 * holds the job. In a job with `onStart`, it begins off at each start, unless the job has `allowManyHoldersAfterMs`.
+	 * @throws `Error` if the output follows a function
 	 * @param level 1 or `true` for on, and 0 or `false` for off, also if the pin is active low
 	 */
 	write(level: number | boolean): void;
@@ -77,22 +81,32 @@ export interface Output {
 
 /** An erase of the flash can hold the program up for much of a second. */
 const WATCHDOG_MS_MIN = 1000;
+const FOLLOW_MS = 1000;
+/** An output that a job's start has left off for so long is listed as a warning. */
+const LEFT_OFF_MS = 60_000;
 
 /** The job whose pins these are, or its stand-in for a pin of this board (own-output.ts). */
 export interface Owner {
 	readonly options: { readonly onStart?: unknown; readonly allowManyHoldersAfterMs?: number };
 	readonly heldToken: number;
 	readonly isOpen: boolean;
+	/** True while the pins must stay off, because the board is about to restart. */
+	readonly yields: boolean;
 	/** Is called when a pin has been opened whose deadline an interrupt keeps. */
 	noteInterrupt?(): void;
 }
 
-export class JobOutput extends Habit implements Output {
+export class JobOutput implements Output {
 	readonly pin: number;
 	readonly offLevel: number;
 	isWanted = false;
-	/** When the watchdog expires. Without `watchdogMs` it is Infinity, unless an error may have ended the writes. */
+	/** When the program last wrote the output; 0 if it never has. */
+	writtenMs = 0;
+	/** When the watchdog expires; Infinity without `watchdogMs`. */
 	fedUntilMs = Infinity;
+	declare follower?: Follower;
+	/** When a start of the job dropped the level "on", unless the program has written the output since. */
+	declare droppedMs?: number | undefined;
 	declare watchdogMs?: number;
 	/** True if a `write` has come after the watchdog had expired, and the job has not noticed that yet. */
 	declare wasLate?: boolean;
@@ -102,60 +116,50 @@ export class JobOutput extends Habit implements Output {
 	readonly outputs: Outputs;
 
 	constructor(outputs: Outputs, pin: number, offLevel: number) {
-		super(outputs.runtime.nowMs);
 		this.outputs = outputs;
 		this.pin = pin;
 		this.offLevel = offLevel;
 	}
 
+	follow(level: () => number | boolean, everyMs = FOLLOW_MS): void {
+		if (typeof level !== "function") throw new TypeError("follow needs a function that returns the level");
+		checkRange(everyMs, "the period of follow", 1, WEEK_MS);
+		if (everyMs >= (this.watchdogMs ?? Infinity))
+			throw new RangeError(`the period of follow must be shorter than the watchdogMs of pin ${this.pin}`);
+		const { runtime } = this.outputs;
+		this.follower = runtime.begin(new Follower(runtime, this, level, everyMs));
+	}
+
 	write(level: number | boolean): void {
+		if (this.follower) throw new Error(`pin ${this.pin} follows a function; put the condition into that function`);
+		this.set(level);
+	}
+
+	set(level: number | boolean): void {
 		// Reject strings: a program may pass a value from the store, and "0" or "off" is truthy and would switch the pin
 		// on.
 		if (typeof level !== "number" && typeof level !== "boolean")
 			throw new TypeError(`the level of pin ${this.pin} must be 0, 1, false or true, and not of type ${typeof level}`);
-		const { outputs } = this;
-		const { runtime } = outputs;
-		if (!runtime.isTurning) {
-			const isRepeat = this.noteLevel(runtime, level);
-			const isHolding = outputs.untilMs !== 0;
-			// A single number is a constant, whenever it is written.
-			if (outputs.hasOnStart && (!isHolding || isRepeat || typeof level === "boolean")) this.noteRole(isHolding);
-		}
-		// A watch that still writes does not show that the loop has survived.
-		if (this.fedUntilMs !== Infinity && (this.watchdogMs || !runtime.isTurning)) this.feed();
-		this.want(guessesOf(runtime)?.allows(this, level) ?? Boolean(level));
-	}
-
-	want(isOn: boolean): void {
-		this.isWanted = isOn;
-		this.outputs.apply(this);
-	}
-
-	private feed(): void {
 		const { host, nowMs } = this.outputs.runtime;
 		if (nowMs >= this.fedUntilMs) {
 			this.wasLate = true;
 			host.wake();
 		}
-		this.fedUntilMs = nowMs + (this.watchdogMs ?? Infinity);
+		if (this.fedUntilMs !== Infinity) this.fedUntilMs = nowMs + (this.watchdogMs as number);
+		this.droppedMs &&= undefined;
+		this.writtenMs = nowMs;
+		this.isWanted = Boolean(level);
+		this.outputs.apply(this);
 	}
 
-	/** True if the program writes only from a loop that ends with `onStop`. Its level and its silence end there too. */
-	get endsWithJob(): boolean {
-		return this.outputs.hasOnStart && this.isOnlyWhileHolding;
-	}
-
-	/** Sets a deadline for the next write, if the uncaught error at `errorMs` may have ended the loop that writes. */
-	expectWrite(errorMs: number): void {
-		const { runtime, untilMs } = this.outputs;
-		if (this.fedUntilMs !== Infinity || (untilMs === 0 && this.endsWithJob)) return;
-		this.fedUntilMs = runtime.nowMs + this.patienceMs(runtime, errorMs);
+	/** True once the pin can never go on again through this object. */
+	get isClosed(): boolean {
+		return !this.outputs.owner.isOpen && this.outputs.untilMs === 0;
 	}
 
 	/** Says why the watchdog has expired. */
 	get stallText(): string {
-		const cause = this.watchdogMs ? "in time" : `since an uncaught ${this.outputs.runtime.excused?.code}`;
-		return `the program does not write pin ${this.pin} ${cause}`;
+		return `the program does not write pin ${this.pin} in time`;
 	}
 
 	get isOn(): boolean {
@@ -209,8 +213,10 @@ export class RestingOutput extends JobOutput {
 
 	constructor(outputs: Outputs, pin: number, offLevel: number, restMs: number) {
 		super(outputs, pin, offLevel);
+		const { owner, runtime } = outputs;
 		this.lengthMs = restMs;
-		this.rest();
+		// The pin has been off since the boot, unless it was open before. A holder may have got the job only just now.
+		this.endMs = this.restEndMs(owner.heldToken > 0 || runtime.openedPins & (1 << pin) ? runtime.nowMs : 0);
 	}
 
 	override get restMs(): number {
@@ -282,25 +288,22 @@ export class Outputs {
 		this.driver = driver;
 	}
 
-	get hasOnStart(): boolean {
-		return this.owner.options.onStart !== undefined;
-	}
-
-	/** When the program last opened one of the outputs, or wrote one outside the callbacks of watches and jobs. */
+	/** When the program last wrote one of the outputs. */
 	get writtenMs(): number {
 		let lastMs = 0;
 		for (let at = 0; at < this.all.length; at++) lastMs = Math.max(lastMs, this.all[at].writtenMs);
 		return lastMs;
 	}
 
-	/**
-	 * Call it in each turn once an error of an outage or a full store has gone uncaught, because it may have ended a loop.
-	 * @returns true if an output has a deadline for its next write
-	 */
-	expectWrites(): boolean {
-		const errorMs = this.runtime.excused?.atMs ?? -1;
-		for (let at = 0; at < this.all.length; at++) this.all[at].expectWrite(errorMs);
-		return this.mostUrgent() !== undefined;
+	/** @returns a warning if the job runs, and the program has not written again what the job's start has dropped */
+	problem(name: Uint8Array): Finding | undefined {
+		for (let at = 0; this.untilMs !== 0 && at < this.all.length; at++) {
+			const { droppedMs = Infinity, pin } = this.all[at];
+			if (this.runtime.nowMs < droppedMs + LEFT_OFF_MS) continue;
+			const text = `pin ${pin} is off since the job started; write it in onStart, or use follow`;
+			return { code: "PROGRAM_ERROR", name: textOf(name), text, isWarning: true };
+		}
+		return undefined;
 	}
 
 	/**
@@ -330,8 +333,15 @@ export class Outputs {
 	 */
 	begin(untilMs: number, takesOver: boolean): void {
 		this.untilMs = untilMs;
-		for (let at = 0; at < this.all.length; at++) if (this.all[at].endsWithJob) this.all[at].isWanted = false;
-		if (takesOver) for (let at = 0; at < this.all.length; at++) this.all[at].rest();
+		const { allowManyHoldersAfterMs, onStart } = this.owner.options;
+		for (let at = 0; at < this.all.length; at++) {
+			const output = this.all[at];
+			if (takesOver) output.rest();
+			// A level from the job's last run would skip what `onStart` does first, such as the purge of a burner.
+			if (!onStart || allowManyHoldersAfterMs !== undefined || output.follower || !output.isWanted) continue;
+			output.isWanted = false;
+			output.droppedMs = this.runtime.nowMs;
+		}
 	}
 
 	find(pin: number): JobOutput | undefined {
@@ -374,12 +384,8 @@ export class Outputs {
 		// A job that is closed, but has not stopped yet, must leave the pin alone.
 		for (const { outputs } of others) outputs?.forget(pin);
 		this.all.push(output);
-		guessesOf(this.runtime)?.noteOpening();
+		this.runtime.openedPins |= 1 << pin;
 		return output;
-	}
-
-	noteUncaught(error: unknown): void {
-		for (const output of this.all) output.noteUncaught(error);
 	}
 
 	/** Removes a pin from this job's outputs, because another job has opened the pin. */
@@ -401,11 +407,7 @@ export class Outputs {
 	/** Switches all pins off until the job starts again. */
 	cut(): void {
 		if (this.untilMs === 0) return;
-		for (let at = 0; at < this.all.length; at++) {
-			const output = this.all[at];
-			output.cut(this.driver);
-			if (!output.watchdogMs && output.endsWithJob) output.fedUntilMs = Infinity;
-		}
+		for (let at = 0; at < this.all.length; at++) this.all[at].cut(this.driver);
 		this.untilMs = 0;
 	}
 
@@ -413,6 +415,7 @@ export class Outputs {
 	 * Drives an output's pin, but only while the job runs, because the pin may otherwise belong to another job by now.
 	 */
 	apply(output: JobOutput): boolean {
+		if (this.owner.yields) this.cut();
 		const { all, driver, untilMs } = this;
 		return untilMs === 0 || !all.includes(output) || output.drive(driver, untilMs);
 	}

@@ -45,9 +45,8 @@ class OwnOutput implements Activity, Owner {
 		return !this.isOver;
 	}
 
-	/** A client board whose program has ended goes to sleep, unless that would switch something off. */
-	get isPassive(): boolean {
-		return !this.outputs.all[0].isWanted;
+	get yields(): boolean {
+		return this.outputs.runtime.isSuspended;
 	}
 
 	usesPin(pin: number): boolean {
@@ -69,8 +68,9 @@ class OwnOutput implements Activity, Owner {
 
 	turn(nowMs: number): number {
 		const { outputs } = this;
-		if (this.isOver || this.isHeld) return Infinity;
-		if (outputs.runtime.excused) outputs.expectWrites();
+		const { yields } = this;
+		if (yields) outputs.cut();
+		if (this.isOver || this.isHeld || yields) return Infinity;
 		this.watch(nowMs);
 		// After a missed deadline, the driver keeps the pin off until it has been switched off on purpose.
 		if (this.stall || !outputs.extend(nowMs + HOLD_MS)) outputs.cut();

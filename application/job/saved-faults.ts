@@ -71,7 +71,6 @@ function ownerOf({ name, pin, slot }: Fault, loads: readonly Load[]): Load | und
 
 export class SavedFaults implements Activity {
 	isOver = true;
-	readonly isPassive = true;
 	all: Fault[];
 	/** When to repeat a write that has failed; Infinity if the last one has succeeded. */
 	retryMs = Infinity;

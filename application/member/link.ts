@@ -29,6 +29,7 @@ export class Link implements Network {
 	sourceAddress = 0;
 	sourcePort = 0;
 	leaderlessSinceMs = 0;
+	leaderSinceMs = 0;
 	/** The client that sends the program's calls; null until this board's node has run. */
 	client: Client | null = null;
 	/** The network driver. The host sets this field before it creates the node. */
@@ -67,6 +68,7 @@ export class Link implements Network {
 		if (member === null) return;
 		this.client ??= this.connect(member);
 		if (this.leader === 0 || this.leader === before) return;
+		this.leaderSinceMs = Math.floor(this.host.clock.milliseconds());
 		this.client.members.ids[0] = this.leader;
 		this.repeat(this.client);
 	}

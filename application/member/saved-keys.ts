@@ -32,6 +32,9 @@ const GATHER_MS = 18_000;
 const SAVES_AT_ONCE = 16;
 const PAUSE_MS = 3 * GATHER_MS;
 
+/** The most turns of the node that a read waits for the replay of the log. */
+const TURNS_MAX = 1000;
+
 /** @returns the note of the entry at `index`; "" if the log lacks the entry */
 function noteOf({ inbox, journal }: Member, index: number): string {
 	if (index > journal.lastIndex || journal.read(index, inbox, 0, inbox.length) === 0) return "";
@@ -63,7 +66,7 @@ export class SavedKeys {
 	/** The highest modification revision among the keys kept for the next boot, at the last check for changes. */
 	private latest = 0;
 	/** The checksum of the saved keys and their values. A put that repeats a value does not alter it. */
-	private checksum = -1;
+	checksum = -1;
 	/** The log index that the node must reach before the keys are read, because they are older until then. */
 	private firstIndex = -1;
 	/** The log index that a save must reach to contain all changes to the saved keys. */
@@ -91,6 +94,17 @@ export class SavedKeys {
 		}
 		// A rotten entry ends the replay early.
 		return raft.appliedIndex < this.firstIndex && raft.appliedIndex + 1 < raft.faultyIndex ? null : committedOf(host);
+	}
+
+	/** Runs the node until it has replayed what an earlier boot has saved. Never call it from inside the node. */
+	replay(): void {
+		for (let turns = 0; turns < TURNS_MAX && this.committed() === null && this.isReplaying; turns++)
+			this.host.node?.turn();
+	}
+
+	private get isReplaying(): boolean {
+		const member = this.host.node?.member;
+		return !!member && (member.work.isMidway || member.raft.appliedIndex < this.firstIndex);
 	}
 
 	get(key: Uint8Array): Entry | undefined {

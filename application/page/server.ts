@@ -112,10 +112,6 @@ export class Server implements Activity {
 		return true;
 	}
 
-	get isPassive(): boolean {
-		return true;
-	}
-
 	turn(nowMs: number): number {
 		if (this.isOver || nowMs < this.dueMs) return this.wakeMs;
 		if (nowMs >= this.lookMs) {

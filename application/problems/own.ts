@@ -12,14 +12,17 @@ export interface ProgramFailure {
 	readonly kind: number;
 	readonly error: string;
 	readonly atMs: number;
+	readonly isWarning?: true;
 }
 
 /** The problem code for each kind of program failure, in the order of the PROGRAM constants from PROGRAM_ERROR on. */
 const PROGRAM_CODES = Object.freeze(["PROGRAM_ERROR", "PROGRAM_CRASHED", "PROGRAM_ENDED", "PROGRAM_LEFT_OUT"] as const);
 
-function programProblem({ atMs, error, kind }: ProgramFailure, nowMs: number): Finding | undefined {
+function programProblem({ atMs, error, isWarning, kind }: ProgramFailure, nowMs: number): Finding | undefined {
 	const isOver = kind < PROGRAM_ERROR || (kind < PROGRAM_ENDED && nowMs >= atMs + RECENT_FAILURE_MS);
-	return isOver ? undefined : { code: PROGRAM_CODES[kind - PROGRAM_ERROR], name: "", text: error };
+	if (isOver) return undefined;
+	const problem = { code: PROGRAM_CODES[kind - PROGRAM_ERROR], name: "", text: error };
+	return isWarning ? { ...problem, isWarning } : problem;
 }
 
 /**

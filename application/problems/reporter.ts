@@ -114,10 +114,6 @@ export class Reporter extends RelayRequest implements Activity {
 		return true;
 	}
 
-	get isPassive(): boolean {
-		return true;
-	}
-
 	problemReport(): Uint8Array {
 		// Omit the placeholder entries for faults that are still being debounced. They reuse the code SITE_CLEARED, so a
 		// computer that asks this board for its problems would show them as cleared alarms.

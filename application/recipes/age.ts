@@ -27,10 +27,6 @@ export class Ages extends BackgroundRequest implements Activity {
 	/** An arbitrary key. A linearizable read of it returns the leader's revision. */
 	private readonly probe = Uint8Array.of(1);
 
-	get isPassive(): boolean {
-		return true;
-	}
-
 	protected get subject(): string {
 		return "ageOf";
 	}

@@ -188,7 +188,7 @@ export class Claim<Value> implements Item<Value> {
 	}
 
 	finish(changes: ItemChanges = {}, options: CallOptions = {}): Promise<boolean> {
-		return this.#receipts.runtime.traced(this.#finish(changes, options));
+		return this.#receipts.runtime.watched(this.#finish(changes, options));
 	}
 
 	async #finish(changes: ItemChanges, options: CallOptions): Promise<boolean> {
@@ -232,13 +232,17 @@ export class Claim<Value> implements Item<Value> {
 		return isFinished === true;
 	}
 
-	async release(options: CallOptions & { readonly failed?: boolean } = {}): Promise<void> {
+	release(options: CallOptions & { readonly failed?: boolean } = {}): Promise<void> {
+		return this.#receipts.runtime.watched(this.#release(options));
+	}
+
+	async #release(options: CallOptions & { readonly failed?: boolean }): Promise<void> {
 		const wait = this.#wait("releasing the item", options, { failed: "boolean" });
 		const wasUsed = !options.failed && wait.runtime.nowMs >= (this.#attempt as Attempt).startMs + this.#terms.usedMs;
 		const note = wasUsed ? { ...this.#offer.note, takes: this.deliveries, failures: 0, boards: "" } : this.#unstored;
 		this.#attempt?.end();
 		try {
-			await wait.runtime.traced(this.#giveBack(wait, note));
+			await this.#giveBack(wait, note);
 			this.#leaseId = 0;
 		} finally {
 			this.abandon(note);

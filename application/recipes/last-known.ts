@@ -7,20 +7,10 @@ import { DONE, KEY_NOT_FOUND } from "../../core/reasons.ts";
 import { CALLBACK_WATCH } from "../../core/text/thrown.ts";
 import { hasLapsed, NO_STATE, type View } from "../access/view.ts";
 import { Cluster } from "../cluster.ts";
-import { noteRead } from "../job/guesses.ts";
 import { SECONDS_MAX, SECONDS_MIN } from "../job/lease.ts";
 import { SavedKeys } from "../member/saved-keys.ts";
 import { BackgroundRequest } from "../runtime/background-request.ts";
-import {
-	type AsBytes,
-	bytesFrom,
-	checkOptions,
-	checkRange,
-	type Data,
-	keyFrom,
-	textOf,
-	valueAs,
-} from "../runtime/data.ts";
+import { type AsBytes, bytesFrom, checkOptions, checkRange, type Data, keyFrom, valueAs } from "../runtime/data.ts";
 import { guarded } from "../runtime/errors.ts";
 import type { Activity, Runtime } from "../runtime/runtime.ts";
 
@@ -49,6 +39,8 @@ export interface LastKnown {
 	 * Returns the last committed value of a key that this board knows. Unlike `Cluster.get`, it also works before a
 	 * leader has answered. The value may be old. But a key with `ttlSeconds` or an ephemeral key shows only while
 	 * `Cluster.get` has it too, because it may have expired during a power cut.
+	 *
+	 * If the board's copy of the store comes later, and differs in a key with the prefix, the board restarts.
 	 * @returns the value, or `undefined` if the board does not know the key
 	 * @throws `RangeError` if the key does not begin with the prefix
 	 */
@@ -88,6 +80,10 @@ class Keeper extends BackgroundRequest implements Activity, LastKnown {
 	private endMs = Infinity;
 	/** After `close`, true while the board still watches the settings for further changes to save. */
 	private isLooking = true;
+	/** True if `SavedKeys.look` has found a change that the program has not been told. */
+	private hasNews = false;
+	/** The checksum of the keys when `get` answered without a copy of the store, until that copy has been compared. */
+	private answered: number | undefined = undefined;
 
 	constructor(runtime: Runtime, prefix: Uint8Array, seconds: number, options: LastKnownOptions) {
 		super(runtime);
@@ -124,14 +120,32 @@ class Keeper extends BackgroundRequest implements Activity, LastKnown {
 		if (compare(bytes, 0, Math.min(bytes.length, prefix.length), prefix, 0, prefix.length) !== 0)
 			throw new RangeError("the key must begin with the prefix that lastKnown has got");
 		const view = runtime.side.local();
+		if (!view && this.answered === undefined) this.noteAnswer();
 		const entry = this.saved.get(bytes);
 		const value = entry && (view ? !hasLapsed(view, entry) : entry.lease === 0) ? entry.value : undefined;
-		noteRead(runtime, "get", bytes, value && textOf(value));
 		return value && valueAs(value, options.bytes);
+	}
+
+	private noteAnswer(): void {
+		const { runtime, saved } = this;
+		if (this.isOver || this.isStopping) return runtime.noteRead();
+		saved.replay();
+		this.hasNews = saved.look(runtime.nowMs) || this.hasNews;
+		// Before the flash is read, the answer is that of a prefix without keys.
+		this.answered = Math.max(saved.checksum, 0);
+	}
+
+	/** An answer was an early read if the keys have changed since, or if it has hidden a key with a lease. */
+	private judgeAnswer(): void {
+		const { runtime, saved } = this;
+		const isWrong = Math.max(saved.checksum, 0) !== this.answered || (runtime.isReady && saved.hasLeases);
+		if (isWrong) runtime.supervisor?.onEarlyRead();
+		if (isWrong || runtime.isReady) this.answered = undefined;
 	}
 
 	close(): void {
 		const { runtime } = this;
+		if (this.answered !== undefined) runtime.noteRead();
 		// If only `lastKnown` closes, not the `Cluster`, and no setting has changed, skip the save to spare the flash.
 		if (runtime.closings === this.closings && !this.saved.hasChanged) this.isOver = true;
 		this.endMs = Math.min(this.endMs, runtime.nowMs + CLOSING_MS);
@@ -151,7 +165,9 @@ class Keeper extends BackgroundRequest implements Activity, LastKnown {
 		if (this.isStopping) return this.finish(nowMs);
 		const view = this.runtime.view(this.prefix);
 		if (view.reach(this.askedRevision)) this.confirmedMs = this.askedMs;
-		const hasChanged = this.saved.look(nowMs);
+		const hasChanged = this.saved.look(nowMs) || this.hasNews;
+		this.hasNews = false;
+		if (this.answered !== undefined) this.judgeAnswer();
 		const saveMs = this.saved.save(nowMs);
 		if (this.seesLapse(view) || hasChanged || this.isCurrent !== this.wasCurrent) this.notify();
 		// Do not ask for the leader's revision again until this board's copy has reached the last one. Otherwise a slow
@@ -216,5 +232,9 @@ export function lastKnown(cluster: Cluster, prefix: Data, options: LastKnownOpti
 	checkOptions(options, { seconds: "number", onChange: "function" });
 	const { seconds = SECONDS } = options;
 	checkRange(seconds, "seconds", SECONDS_MIN, SECONDS_MAX);
-	return runtime.begin(new Keeper(runtime, bytes, seconds, options));
+	const keeper = new Keeper(runtime, bytes, seconds, options);
+	// It must judge its answers before a job starts, so its turn comes first.
+	runtime.activities.unshift(keeper);
+	runtime.host.wake();
+	return keeper;
 }

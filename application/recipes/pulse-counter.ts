@@ -66,12 +66,16 @@ class Gatherer implements Activity, PulseCounter {
 		this.pending += amount;
 	}
 
-	async flush(options: CallOptions = {}): Promise<void> {
+	flush(options: CallOptions = {}): Promise<void> {
+		return this.receipts.runtime.watched(this.awaitWrite(options));
+	}
+
+	private async awaitWrite(options: CallOptions): Promise<void> {
 		checkCall(options);
 		const wait = new Wait(this.receipts.runtime, this.subject, options, OUTLASTING);
 		const writes = this.hurry();
 		wait.isInDoubt = true;
-		await wait.runtime.traced(wait.until(() => this.writes >= writes || this.isOver));
+		await wait.until(() => this.writes >= writes || this.isOver);
 		if (this.failure) throw this.failure;
 		if (this.writes < writes && this.pending !== 0) throw new ClusterError(CLOSED, this.subject);
 	}

@@ -435,7 +435,7 @@ export class Queue {
 				usedMs: TAKE_USED_MS,
 				closings: this.#closings,
 			};
-			return runtime.traced(this.#taker.take(wait, counting(terms, options)));
+			return runtime.watched(this.#taker.take(wait, counting(terms, options)));
 		});
 	}
 }

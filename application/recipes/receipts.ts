@@ -122,11 +122,12 @@ export class Receipts {
 
 	/**
 	 * Limits the number of waiting writes. Use it for each write that a program could start any number of times.
-	 * @throws ClusterError BUSY if too many writes wait
+	 * @returns the call's rejected promise if too many writes wait
 	 */
-	admit(wait: Wait): void {
-		if (this.count >= CALLS_MAX) throw new ClusterError(BUSY, wait.subject);
+	admit(wait: Wait): Promise<never> | undefined {
+		if (this.count >= CALLS_MAX) return this.runtime.refused(new ClusterError(BUSY, wait.subject));
 		this.count++;
+		return undefined;
 	}
 
 	/** Subtracts `count` ended calls from the number of waiting writes, which `admit` limits. */
@@ -314,6 +315,9 @@ export abstract class Queued<Result> extends Wait implements Activity {
 	/** True once the call has stopped waiting for this board's earlier writes. */
 	declare isOver: boolean;
 	resolve!: (outcome: Result | Promise<Result>) => void;
+	/** What `submit` has returned, and when. */
+	promise!: Promise<Result>;
+	declare private startMs: number;
 	declare protected result: Result;
 
 	protected get receipts(): Receipts {
@@ -331,15 +335,21 @@ export abstract class Queued<Result> extends Wait implements Activity {
 	/** Does the call's reads and writes once the board's earlier writes have ended, and sets `result`. */
 	protected abstract act(): Promise<unknown>;
 
-	/**
-	 * Queues this write behind the board's earlier writes.
-	 * @throws ClusterError BUSY if too many writes wait
-	 */
+	/** Queues this write behind the board's earlier writes. It fails with BUSY if too many wait. */
 	submit(): Promise<Result> {
 		const { receipts, runtime } = this;
-		receipts.admit(this);
+		const refusal = receipts.admit(this);
+		if (refusal) return refusal;
 		receipts.line.push(runtime.begin(this));
-		return runtime.traced(new Promise((resolve) => (this.resolve = resolve)));
+		this.promise = new Promise((resolve) => (this.resolve = resolve));
+		this.startMs = runtime.nowMs;
+		return runtime.traced(this.promise);
+	}
+
+	/** @param call this one, or one that has joined it */
+	protected reject({ promise, resolve }: Pick<Queued<Result>, "promise" | "resolve">, error: unknown): void {
+		this.runtime.noteFailure(promise, this.startMs, error);
+		resolve(Promise.reject(error));
 	}
 
 	close(): void {
@@ -366,7 +376,7 @@ export abstract class Queued<Result> extends Wait implements Activity {
 			await this.act();
 			this.resolve(this.result);
 		} catch (error) {
-			this.resolve(Promise.reject(error));
+			this.reject(this, error);
 		}
 		this.receipts.leave(this);
 		this.receipts.dismiss(1);

@@ -63,14 +63,22 @@ class ZonedClock implements TimeOfDay {
 		return utcMs === 0 ? undefined : this.#zone.localTime(utcMs);
 	}
 
-	async ready(options: CallOptions = {}): Promise<LocalTime> {
+	ready(options: CallOptions = {}): Promise<LocalTime> {
+		return this.#keeper.runtime.watched(this.#ready(options));
+	}
+
+	set(utcMs: number, options: CallOptions = {}): Promise<void> {
+		return this.#keeper.runtime.watched(this.#set(utcMs, options));
+	}
+
+	async #ready(options: CallOptions): Promise<LocalTime> {
 		const keeper = this.#keeper;
 		checkCall(options);
 		await this.#wait("the reading of the time", options).until(() => keeper.utcMs() !== 0);
 		return this.#zone.localTime(keeper.utcMs());
 	}
 
-	async set(utcMs: number, options: CallOptions = {}): Promise<void> {
+	async #set(utcMs: number, options: CallOptions): Promise<void> {
 		const keeper = this.#keeper;
 		const timeoutMs = checkCall(options) ?? keeper.runtime.calls.timeoutMs;
 		if (!(typeof utcMs === "number" && utcMs >= UTC_MS_MIN && utcMs < UTC_MS_MAX))

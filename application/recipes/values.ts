@@ -163,7 +163,7 @@ class Additions extends Change<number> {
 	/**
 	 * The pending `add` calls of this batch. The field is set when a second call joins, or when the batch starts to run.
 	 */
-	declare private calls: Pick<Additions, "amount" | "resolve">[];
+	declare private calls: Pick<Additions, "amount" | "promise" | "resolve">[];
 	/** The results for the `add` calls that are being written together: the counter's value after each of them. */
 	declare private sums: number[];
 	/** The counter value that this batch last wrote. Reading a different value reveals a competing writer. */
@@ -183,9 +183,13 @@ class Additions extends Change<number> {
 	}
 
 	join(amount: number): Promise<number> {
-		this.receipts.admit(this);
+		const refusal = this.receipts.admit(this);
+		if (refusal) return refusal;
+		const call = { amount } as Additions["calls"][number];
+		call.promise = new Promise((resolve) => (call.resolve = resolve));
 		this.calls ??= [this];
-		return this.runtime.traced(new Promise((resolve) => this.calls.push({ amount, resolve })));
+		this.calls.push(call);
+		return this.runtime.traced(call.promise);
 	}
 
 	protected override async run(reason: number): Promise<void> {
@@ -221,7 +225,7 @@ class Additions extends Change<number> {
 	}
 
 	private fail(count: number, error: unknown): void {
-		for (const { resolve } of this.remove(count)) resolve(Promise.reject(error));
+		for (const call of this.remove(count)) this.reject(call, error);
 	}
 
 	private remove(count: number): Additions["calls"] {

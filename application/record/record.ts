@@ -100,10 +100,6 @@ class Recorder implements Activity, OutputMaker {
 		return this.watch.value?.starts;
 	}
 
-	get isPassive(): boolean {
-		return true;
-	}
-
 	/** True if the key meant for the pin's state and counters holds unrelated data, which must not be overwritten. */
 	private get isTaken(): boolean {
 		return this.watch.modRevision > 0 && !this.watch.value;

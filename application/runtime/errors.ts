@@ -1,14 +1,6 @@
 /** The error of a failed call, and the handling of exceptions in the program's callbacks. */
 import { nameError } from "../../core/assert.ts";
-import {
-	DONE,
-	LEASE_LIMIT,
-	LEASE_NOT_FOUND,
-	NO_SPACE,
-	OUTCOME_UNKNOWN,
-	reasonName,
-	SESSION_LIMIT,
-} from "../../core/reasons.ts";
+import { DONE, OUTCOME_UNKNOWN, reasonName, SESSION_LIMIT } from "../../core/reasons.ts";
 import { CALLBACK_STOP, CALLBACK_WATCH, ERROR_NAMES } from "../../core/text/thrown.ts";
 import type { Runtime } from "./runtime.ts";
 
@@ -28,7 +20,15 @@ export const TIMEOUT = -2;
 /** A reason for a failed call that never comes from the cluster: the call's option `signal` has cancelled it. */
 export const CANCELLED = -3;
 const OWN_CODES: readonly string[] = Object.freeze(["CLOSED", "TIMEOUT", "CANCELLED"]);
-/** How many errors deep `excuseOf` follows a `cause`, which may form a cycle. */
+/** The codes that are not passing, and that a correct program can meet all the same. */
+const TROUBLES: readonly string[] = Object.freeze([
+	"NO_SPACE",
+	"LEASE_LIMIT",
+	"LEASE_NOT_FOUND",
+	"CLOSED",
+	"CANCELLED",
+]);
+/** How many errors deep `troubleOf` follows a `cause`, which may form a cycle. */
 const CAUSES_MAX = 4;
 
 function codeOf(reason: number): string {
@@ -71,6 +71,11 @@ export class ClusterError extends Error {
 	declare readonly code: string;
 	/** True if the write may have been applied, or may still be applied later. False if it certainly was not. */
 	declare readonly mayHaveHappened: boolean;
+	/**
+	 * When the call began, on a board with a supervisor (`Runtime.noteFailure`).
+	 * @internal
+	 */
+	declare startMs?: number;
 	readonly #reason: number;
 
 	/**
@@ -108,34 +113,16 @@ export function isPassing(reason: number): boolean {
 	return reason === SESSION_LIMIT || (reason !== CLOSED && reason !== CANCELLED && !isLasting(reason));
 }
 
-/** Whether a correct program can meet this reason: in an outage, with a full store, or after it has ended the call itself. */
-function isExcused(reason: number): boolean {
-	if (!isLasting(reason)) return reason !== DONE;
-	return reason === NO_SPACE || reason === LEASE_LIMIT || reason === LEASE_NOT_FOUND || reason === SESSION_LIMIT;
-}
-
 /**
- * Tells a mistake from the error of an outage or a full store. All boards meet those together, so they must crash none. The
- * program may have wrapped such an error: as a `cause`, with `Promise.any`, or by quoting it in an error of its own.
- * @param needsMessage true if a quoted code alone is no proof, because the error may be the Raft node's
- * @returns the code of the failed call; undefined for a mistake
+ * Tells a mistake from the error of an outage, a full store, or a call that the program has ended itself. The program may have wrapped such an error as a `cause`, or
+ * with `Promise.any`. Simulated boards have their own copy of the class, so this goes by the name.
+ * @returns the error of the failed call; undefined for a mistake
  */
-export function excuseOf(thrown: unknown, needsMessage = false, depth = 0): string | undefined {
-	// An outage may fail a call in each tick of a timer, so the usual case is quick.
-	if (thrown instanceof ClusterError && thrown.isPassing) return thrown.code;
-	const { cause, code, errors, message = thrown, name } = Object(thrown);
-	// The engine's own errors quote names and values of the program, and a `ClusterError` quotes keys.
-	const text = typeof message === "string" && ERROR_NAMES.indexOf(name) <= 0 ? message : "";
-	const hasMessage = text.includes("happen") || text.includes("is late;");
-	for (let reason = CANCELLED; reason <= OUTCOME_UNKNOWN; reason++) {
-		if (!isExcused(reason)) continue;
-		const excuse = codeOf(reason);
-		if (code === excuse && name === "ClusterError") return excuse;
-		// A driver's error may say TIMEOUT or CLOSED too.
-		if ((hasMessage || (reason > DONE && !needsMessage)) && (code === excuse || text.includes(excuse))) return excuse;
-	}
+export function troubleOf(thrown: unknown, depth = 0): ClusterError | undefined {
+	const { cause, code, errors, isPassing, name } = Object(thrown);
+	if (name === "ClusterError") return isPassing || TROUBLES.includes(code) ? (thrown as ClusterError) : undefined;
 	const inner = cause ?? errors?.[0];
-	return inner && depth < CAUSES_MAX ? excuseOf(inner, needsMessage, depth + 1) : undefined;
+	return inner && depth < CAUSES_MAX ? troubleOf(inner, depth + 1) : undefined;
 }
 
 /**

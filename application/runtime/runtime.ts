@@ -2,7 +2,7 @@
 
 import type { Network } from "../../core/ports.ts";
 import type { Finding } from "../../core/wire/problems.ts";
-import { Calls } from "../access/call-queue.ts";
+import { Calls, LEADER_SILENCE_MS } from "../access/call-queue.ts";
 import type { Host } from "../access/host.ts";
 import type { Side } from "../access/side.ts";
 import type { View } from "../access/view.ts";
@@ -10,6 +10,7 @@ import { jobReport, workReport } from "../member/job-report.ts";
 import type { Link } from "../member/link.ts";
 import { MemberSide } from "../member/side.ts";
 import { RemoteSide } from "../remote/side.ts";
+import { type ClusterError, troubleOf } from "./errors.ts";
 
 const IDLE_MS_MAX = 60_000;
 /** The longest time for which a board's restart or a process's exit waits for the promise of an `onStop`. */
@@ -23,8 +24,6 @@ export interface Activity {
 	readonly isOver: boolean;
 	/** True while a planned restart should wait for the activity, for example for the promise of an `onStop`. */
 	readonly isStopping?: boolean;
-	/** True for background work that never calls the program's code. A program with only such work counts as idle. */
-	readonly isPassive?: boolean;
 	/**
 	 * True if the activity reports problems to people, as alerts do, and so keeps running after the program has failed.
 	 */
@@ -53,6 +52,16 @@ export interface Activity {
 	close(): void;
 }
 
+/** What restarts the program when it cannot go on (firmware/application/supervisor.ts). */
+export interface Supervision {
+	/** True while the member runs, and the program has not made its `Cluster`. */
+	readonly isAhead: boolean;
+	/** The program has got an answer about the store that its board's copy may contradict. */
+	onEarlyRead(): void;
+}
+
+function ignore(): void {}
+
 export class Runtime {
 	readonly host: Host;
 	readonly calls: Calls;
@@ -80,15 +89,16 @@ export class Runtime {
 	 * may go on making calls.
 	 */
 	declare isWindingDown?: boolean;
-	/**
-	 * The last error of an outage or a full store that the program has left uncaught. That is no crash, but it may have ended
-	 * the loop that writes an output. Each such error makes a new object, and a turn follows.
-	 */
-	declare excused?: { readonly code: string; readonly atMs: number };
-	/** True during `turn`, and so while a watch or a job calls the program. */
-	isTurning = false;
-	/** What the program has read without a copy of the store (job/guesses.ts). It exists only while that matters. */
-	declare guesses?: object;
+	/** True once the program has asked for a job with `allowManyHoldersAfterMs`. */
+	declare hasLoneJob?: true;
+	/** A bit for each pin, modulo 32, that an output has opened in this boot. */
+	openedPins = 0;
+	/** Missing in a program for Node.js, which nothing restarts. */
+	supervisor: Supervision | undefined = undefined;
+	/** Why the board will restart: for a read without a copy of the store, or for a crash that waits. */
+	restartsFor: "read" | "error" | undefined = undefined;
+	/** The follower whose function is running (job/follower.ts). */
+	follower: { get(key: string, cluster: never): string | undefined } | undefined = undefined;
 	readonly activities: Activity[] = [];
 
 	constructor(host: Host) {
@@ -110,6 +120,16 @@ export class Runtime {
 	/** True once a member has its copy of the store, or once a client has its id and a network connection. */
 	get isReady(): boolean {
 		return this.side.isReady;
+	}
+
+	/** True while the board lacks a leader, or the copy of the store that it should have. */
+	get isCutOff(): boolean {
+		return !this.calls.link.hasLeader || !(this.side.isReady || this.host.node?.member?.machine.kind);
+	}
+
+	/** True while the board's own outputs and shares must stay off, because it knows that its program has to start again. */
+	get isSuspended(): boolean {
+		return this.restartsFor !== undefined && (this.restartsFor === "error" || this.side.isReady);
 	}
 
 	get holdsJob(): boolean {
@@ -166,14 +186,60 @@ export class Runtime {
 		return link;
 	}
 
-	/** Notes an uncaught error that is no crash. @param code the result of `excuseOf` */
-	excuse(code: string, error: unknown): void {
-		// The program has ended such a call on purpose.
-		if (code === "CLOSED" || code === "CANCELLED") return;
-		this.excused = { code, atMs: this.nowMs };
-		for (const { outputs } of this.activities as { outputs?: { noteUncaught(error: unknown): void } }[])
-			outputs?.noteUncaught(error);
-		this.host.wake();
+	/** Call it for each read of the program from this board's copy, after `Side.local`. */
+	noteRead(): void {
+		if (!this.side.isReady) this.supervisor?.onEarlyRead();
+	}
+
+	/**
+	 * Call it when the promise that the program has got for a call rejects. A call that nobody awaits ends no function, so
+	 * after an outage or a full store its promise counts as handled.
+	 */
+	noteFailure(call: Promise<unknown>, startMs: number, thrown: unknown): void {
+		const error = this.supervisor && troubleOf(thrown);
+		if (!error) return;
+		error.startMs = startMs;
+		call.catch(ignore);
+	}
+
+	/** @returns the promise of a call that fails at once */
+	refused(error: ClusterError): Promise<never> {
+		const call = Promise.reject(error);
+		this.noteFailure(call, this.nowMs, error);
+		return call;
+	}
+
+	/** Does `noteFailure` and `traced` for an async function. The frequent calls do that themselves, which takes less RAM. */
+	watched<Result>(call: Promise<Result>): Promise<Result> {
+		if (!this.supervisor) return this.traced(call);
+		const { nowMs } = this;
+		const result = call.catch((error) => {
+			this.noteFailure(result, nowMs, error);
+			throw error;
+		});
+		return result;
+	}
+
+	/** @returns true if the board has lacked a leader at some time since the failed call began */
+	isOutage({ code, isPassing, startMs = Infinity }: ClusterError): boolean {
+		if (!isPassing && code !== "LEASE_NOT_FOUND") return false;
+		// Calls can pile up before the node has noticed that its leader is gone.
+		const isSilent = this.side.termSince(this.nowMs - LEADER_SILENCE_MS) < 0;
+		return this.isCutOff || isSilent || (this.calls.link.leaderSinceMs ?? 0) > startMs;
+	}
+
+	/** Calls `then` in the first turn in which the condition holds, or at `endMs`. Closing the `Cluster` does not cancel it. */
+	when(holds: () => boolean, then: () => void, endMs = Infinity): void {
+		const waiter = {
+			isOver: false,
+			close: ignore,
+			turn(nowMs: number) {
+				waiter.isOver = nowMs >= endMs || holds();
+				if (waiter.isOver) then();
+				return waiter.isOver ? Infinity : endMs;
+			},
+		};
+		this.begin(waiter);
 	}
 
 	begin<Begun extends Activity>(activity: Begun): Begun {
@@ -194,20 +260,12 @@ export class Runtime {
 
 	/** Closes all watches, jobs and other activities. Calls `then` once each `onStop` has ended, or after STOP_MS_MAX. */
 	windDown(then: () => void): void {
+		const hasStopped = () => !this.activities.some(({ isStopping }) => isStopping);
 		const endMs = this.nowMs + STOP_MS_MAX;
-		const waiter = {
-			isOver: false,
-			close() {},
-			turn: (nowMs: number) => {
-				waiter.isOver = nowMs >= endMs || !this.activities.some(({ isStopping }) => isStopping);
-				if (waiter.isOver) then();
-				return endMs;
-			},
-		};
 		this.isWindingDown = true;
 		this.closeAll();
-		waiter.turn(this.nowMs);
-		if (!waiter.isOver) this.begin(waiter);
+		if (hasStopped()) then();
+		else this.when(hasStopped, then, endMs);
 	}
 
 	/**
@@ -216,7 +274,6 @@ export class Runtime {
 	 */
 	turn(): number {
 		const { activities, calls, side } = this;
-		this.isTurning = true;
 		const lookMs = calls.nowMs - (calls.nowMs % LOOK_MS) + LOOK_MS;
 		calls.tick(this.nowMs);
 		side.beginTurn(calls, calls.nowMs);
@@ -229,7 +286,6 @@ export class Runtime {
 			if (activity.isOver) activities.splice(at--, 1);
 		}
 		calls.turn(side);
-		this.isTurning = false;
 		return Math.max(0, Math.min(Math.min(dueMs, calls.dueMs) - this.nowMs, IDLE_MS_MAX));
 	}
 }

@@ -83,10 +83,6 @@ export class Keeper extends Request implements Activity {
 		return true;
 	}
 
-	get isPassive(): boolean {
-		return true;
-	}
-
 	get ageMs(): number {
 		return this.runtime.nowMs - this.stampedMs;
 	}

@@ -75,11 +75,11 @@ export const ERROR_LENGTH_MAX = 200;
 
 /** The boot before this one was the trial of another image. The error, if there is one, is that image's. */
 export const PROGRAM_ROLLED_BACK = 1;
-/** Nobody has caught the error of a full store. */
+/** Only from 0.9.0: nobody has caught the error of a full store. */
 export const PROGRAM_ERROR = 2;
 /** The boot before this one ended with a crash. */
 export const PROGRAM_CRASHED = 3;
-/** An outage or a full store has ended the program's top level or its default export. */
+/** The program has crashed, and its restart waits for the end of an outage or a full store. Or it has made no `Cluster`. */
 export const PROGRAM_ENDED = 4;
 export const PROGRAM_LEFT_OUT = 5;
 

@@ -5,8 +5,5 @@ export default function main() {
 	const cluster = new Cluster();
 	// Pin 4 can be high only while this board holds the job.
 	const pump = cluster.lead("pump").output(4);
-	const drive = () => pump.write(cluster.get("pump/mode") !== "off");
-
-	cluster.watch("pump/", drive);
-	drive();
+	pump.follow(() => cluster.get("pump/mode") !== "off");
 }

@@ -37,7 +37,7 @@ export class ApplicationBoard extends Board implements Host {
 	readonly firmware = firmwareBeside(this.runtime, Timer);
 	/** The name in mDNS of the boards that serve the page. Only page.ts sets it. */
 	declare alias?: string | undefined;
-	private readonly options: ClusterOptions;
+	options: ClusterOptions;
 	declare protected readonly crashes: Supervisor;
 	/** The application has a timer of its own, because its `onStop` must also come when the node has ended. */
 	private readonly timer = Timer.set(() => this.turn(), 0, REPEAT_MS);

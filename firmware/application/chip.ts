@@ -30,6 +30,7 @@ export function marked(text: string): string {
 export const CHIP: Platform = Object.freeze({
 	timers: Timer,
 	firmware: NATIVE_FIRMWARE,
+	isPlain: () => config["plainProgram"] === "1",
 	print: (line: string) => printLine(marked(line)),
 	restart: restartNow,
 });

@@ -28,9 +28,12 @@ export class MemberCluster extends Cluster {
 		checkClusterOptions(options);
 		const taken = Object.keys(options.commands ?? {}).find(isReserved);
 		if (taken !== undefined) throw new TypeError(`the console has a command ${taken} already; choose another name`);
-		const board = new ApplicationBoard(kind, limits, options);
-		super(board.runtime, options.machine === undefined);
+		const ahead = supervisor.handOver(options)?.host as ApplicationBoard | undefined;
+		const board = ahead ?? new ApplicationBoard(kind, limits, options);
+		super(board.runtime, options.machine === undefined, ahead === undefined);
 		(globalThis as Globals).balsa = this;
+		board.options = options;
+		if (ahead) return;
 		supervisor.attach(board.runtime, options);
 		board.start();
 	}

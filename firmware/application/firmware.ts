@@ -1,7 +1,7 @@
 /** The port `Firmware` of a node beside an application. */
 import { releaseWork } from "../../application/member/job-report.ts";
 import type { Runtime } from "../../application/runtime/runtime.ts";
-import { FIRMWARE_PHASE, type Firmware, PHASE_RESTARTING } from "../../core/ports.ts";
+import { FIRMWARE_PHASE, type Firmware, PHASE_ON_TRIAL, PHASE_RESTARTING } from "../../core/ports.ts";
 import { NATIVE_FIRMWARE } from "../../platform/native/firmware.ts";
 
 interface Timers {
@@ -18,8 +18,13 @@ interface Beside extends Firmware {
 /** It is a prototype, so that its methods stay in flash. */
 const BESIDE: Firmware = Object.freeze({
 	...NATIVE_FIRMWARE,
+	/** To `balsa update`, a trial begins when the program makes its `Cluster`. So nobody can confirm an image before that. */
 	state(this: Beside, column: number): number {
-		return this.isRestarting && column === FIRMWARE_PHASE ? PHASE_RESTARTING : NATIVE_FIRMWARE.state(column);
+		const state = NATIVE_FIRMWARE.state(column);
+		if (column !== FIRMWARE_PHASE) return state;
+		return this.isRestarting || (state === PHASE_ON_TRIAL && this.runtime.supervisor?.isAhead)
+			? PHASE_RESTARTING
+			: state;
 	},
 	confirm(this: Beside): boolean {
 		const isConfirmed = NATIVE_FIRMWARE.confirm();

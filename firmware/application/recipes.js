@@ -12,12 +12,11 @@ export * from "application/recipes/all";
  */
 export function keepEvents(cluster) {
 	const supervisor = memberSupervisor();
-	const isProgramCrash = supervisor.count > 0 && supervisor.reason === "software";
 	noteCall(
 		supervisor,
 		"recipes",
 		[],
 		{},
-		beginEvents(cluster, isProgramCrash ? BY_CRASH : `${supervisor.resetReason}`),
+		beginEvents(cluster, supervisor.hasCrashed ? BY_CRASH : `${supervisor.resetReason}`),
 	);
 }

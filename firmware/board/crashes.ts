@@ -24,14 +24,15 @@ export class Crashes {
 	/**
 	 * Counts this boot. It writes to the store only around crashes and planned restarts.
 	 * @param isOnTrial true for the one boot that follows an update, whose restart is no crash
+	 * @param isExcused true if the restart leaves the count as it is
 	 */
-	constructor(store: TextStore, resetReason: number, isOnTrial: boolean) {
+	constructor(store: TextStore, resetReason: number, isOnTrial: boolean, isExcused = false) {
 		const before = isLater(store) ? "" : store.read(KEY);
 		this.store = store;
 		this.resetReason = resetReason;
 		const isCrash = !isOnTrial && before !== PLANNED && /software|panic|watchdog|lock-up/.test(this.reason);
-		this.count = isCrash ? Number(before) + 1 : 0;
-		this.note(isCrash ? String(this.count) : "");
+		this.count = isCrash ? Number(before) + (isExcused ? 0 : 1) : 0;
+		this.note(this.count > 0 ? String(this.count) : "");
 	}
 
 	/** Why the board started, in words. */

@@ -3,7 +3,7 @@ import type { Post } from "../../application/alerts/post.ts";
 import type { Cluster } from "../../application/cluster.ts";
 import type { Campaign } from "../../application/job/campaign.ts";
 import { checkOptions } from "../../application/runtime/data.ts";
-import { excuseOf } from "../../application/runtime/errors.ts";
+import { troubleOf } from "../../application/runtime/errors.ts";
 import type { Runtime } from "../../application/runtime/runtime.ts";
 import type { Member } from "../../core/replica/member.ts";
 import { RESET_SOFTWARE } from "../../core/text/resets.ts";
@@ -14,6 +14,7 @@ import { provided } from "../../platform/simulated/provided.ts";
 import type { Connections, DS18B20, I2CDevice, SerialDevice } from "../../platform/simulated/wiring.ts";
 import { PowerCut } from "../../sim/flash/memory-flash.ts";
 import type { Random } from "../../sim/random.ts";
+import { isPlainProgram } from "../build/project.ts";
 import { TICK_MS } from "./esp32/air.ts";
 import type { Chip } from "./esp32/chip.ts";
 import type { Modules } from "./esp32/firmware.ts";
@@ -259,7 +260,7 @@ export class Board implements Connections {
 		const cluster = boot.globals["balsa"];
 		if (!this.isOn || cluster === undefined)
 			throw new NoCluster(`board ${this.id} is off, or has not made its Cluster`);
-		return entering(cluster as Cluster, boot);
+		return entering(cluster as Cluster, boot, this.runtime);
 	}
 
 	/**
@@ -506,7 +507,7 @@ export class Board implements Connections {
 
 	/** An exception that nobody catches fails the test. If it is an outage's, or the test expects it, the firmware gets it as on a chip. */
 	#abort(thrown: unknown): void {
-		if (!excuseOf(thrown, true) && !this.#bench.isExpected(thrown)) throw thrown;
+		if (!troubleOf(thrown) && !this.#bench.isExpected(thrown)) throw thrown;
 		this.chip.abort(this.#boot.globals, thrown, () => this.#bench.onEvent(this, "an exception restarts the board"));
 	}
 
@@ -541,10 +542,11 @@ export class Board implements Connections {
 	}
 
 	#start(modules: Modules): void {
-		const { profile, program, random } = this.#bench;
+		const { program, random } = this.#bench;
 		const { timers } = this.chip;
 		const { restart } = modules["natives"] as { restart(): void };
 		const globals = {};
+		this.chip.config["plainProgram"] = this.#isIdle || isPlainProgram(program.ownCode) ? "1" : "0";
 		const update = this.slots?.(restart) ?? updateNatives(this.#startsTrial, timers, restart, globals);
 		const flash = new Flash();
 		this.#startsTrial = false;
@@ -562,7 +564,7 @@ export class Board implements Connections {
 			$flash: flash,
 			$probe: this.#monitor,
 		});
-		const Own = libraryOf(profile, this.sources)["default"] as { new (): Cluster; supervisor(): Supervisor };
+		const Own = provided["balsa"]["default"] as { new (): Cluster; supervisor(): Supervisor };
 		const supervisor = Own.supervisor();
 		// The test learns of a failure first, and the supervisor in the next turn of this board.
 		const passOn = (thrown: unknown) => new Promise<never>((_, reject) => timers.set(() => reject(thrown)));
@@ -572,7 +574,7 @@ export class Board implements Connections {
 			return passOn(reason);
 		};
 		const onCrash = (thrown: unknown) => {
-			if (excuseOf(thrown)) return onEnd(thrown);
+			if (troubleOf(thrown)) return onEnd(thrown);
 			if (!(thrown instanceof PowerCut || this.#bench.isExpected(thrown))) this.#bench.onCrash(thrown);
 			return passOn(thrown);
 		};
@@ -661,16 +663,28 @@ function isHandle(result: unknown): result is object {
 	return ["close", "next", "write"].some((method) => typeof Object(result)[method] === "function");
 }
 
+/** A test's own read without a copy of the store restarts no board. */
+function asTest<Result>(runtime: Runtime | null, call: () => Result): Result {
+	if (runtime === null) return call();
+	const { supervisor } = runtime;
+	runtime.supervisor = undefined;
+	try {
+		return call();
+	} finally {
+		runtime.supervisor = supervisor;
+	}
+}
+
 /** Wraps an object so that each use of it, and of a handle that it returns, runs on the given board. */
-function entering<Target extends object>(target: Target, boot: Boot): Target {
+function entering<Target extends object>(target: Target, boot: Boot, runtime: Runtime | null): Target {
 	const get = (_: Target, name: string | symbol) => {
 		const member = on(boot, () => Reflect.get(target, name));
 		if (typeof member !== "function") return member;
 		return (...given: unknown[]) => {
-			const result = on(boot, () => member.apply(target, given));
+			const result = on(boot, () => asTest(runtime, () => member.apply(target, given)));
 			// The test may await a call only after time has passed.
 			if (result instanceof Promise) result.catch(() => {});
-			return isHandle(result) ? entering(result, boot) : result;
+			return isHandle(result) ? entering(result, boot, runtime) : result;
 		};
 	};
 	return new Proxy(target, { get });

@@ -128,6 +128,11 @@ export class FairCampaign extends Campaign<ClaimPlace> {
 		return false;
 	}
 
+	/** The safe amount needs no copy of the store. */
+	override get yields(): boolean {
+		return this.runtime.isSuspended;
+	}
+
 	override get isOpen(): boolean {
 		return !this.isLeaving;
 	}

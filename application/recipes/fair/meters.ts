@@ -42,10 +42,6 @@ export class Meters extends BackgroundRequest implements Activity {
 		return runtime.activities.find(fits) ?? runtime.begin(new Meters(runtime));
 	}
 
-	get isPassive(): boolean {
-		return true;
-	}
-
 	protected get subject(): string {
 		return "fairShare";
 	}

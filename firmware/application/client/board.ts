@@ -6,7 +6,6 @@ import { RESET_PIN, RESET_POWER_ON, RESET_SOFTWARE, RESET_USB } from "../../../c
 import { DeviceClock } from "../../../platform/moddable/clock.ts";
 import { DeviceEntropy } from "../../../platform/moddable/entropy.ts";
 import {
-	callbackCount,
 	consoleFlush,
 	macAddress,
 	multicastAddress,
@@ -47,7 +46,7 @@ function flushAndSleep(milliseconds: number): void {
 
 export function clientSupervisor(): ClientSupervisor {
 	return supervisorOfBoot(
-		(store, reason) => new ClientSupervisor({ ...CHIP, callbackCount, deepSleep: flushAndSleep }, store, reason),
+		(store, reason) => new ClientSupervisor({ ...CHIP, deepSleep: flushAndSleep }, store, reason),
 	);
 }
 

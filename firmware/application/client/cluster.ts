@@ -18,10 +18,10 @@ export class ClientCluster extends Cluster {
 		const supervisor = clientSupervisor();
 		supervisor.expectFirst();
 		checkClientOptions(options);
-		const board = supervisor.owning(() => new ClientBoard());
+		const board = new ClientBoard();
 		super(board.runtime, true);
 		(globalThis as Globals).balsa = this;
 		supervisor.attach(board.runtime, options);
-		supervisor.owning(() => board.start());
+		board.start();
 	}
 }

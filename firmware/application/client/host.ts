@@ -71,6 +71,6 @@ export abstract class ClientHost implements Host, Remote {
 		if (isGranting(this.runtime)) return;
 		this.beforeSleep?.();
 		if (sleepMs > 0) supervisor.sleep(sleepMs);
-		else supervisor.sleepAfterFailure();
+		else supervisor.startAgain();
 	}
 }

@@ -4,19 +4,18 @@ import type { ClusterOptions } from "../../../application/options.ts";
 import type { Runtime } from "../../../application/runtime/runtime.ts";
 import { RESET_DEEP_SLEEP } from "../../../core/text/resets.ts";
 import type { TextStore } from "../../board/settings.ts";
-import { type Platform, Supervisor } from "../supervisor.ts";
+import { COPY_MS } from "../postponed.ts";
+import { BY_OUTAGE, type Platform, RESUMED, Supervisor } from "../supervisor.ts";
 
 /** A setting: how many wakings in a row have failed. It stops at FAILED_MAX, so a lasting failure does not wear the flash. */
 const FAILED = "failed";
 const FAILED_MAX = 4;
 /** The sleep after the first failed waking. Each further one doubles it, up to 16 minutes. */
 const RETRY_MS = 60_000;
-/** How often the supervisor looks whether a program that has failed has anything left to run. */
-const LOOK_MS = 100;
+/** A setting: the program puts the board to sleep, so it may run on a battery. */
+const SLEEPS = "sleeps";
 
 export interface ClientPlatform extends Platform {
-	/** Counts the timers, inputs and sockets that may still call JavaScript. */
-	callbackCount(): number;
 	/** The board boots when the time is over. */
 	deepSleep(milliseconds: number): void;
 }
@@ -24,16 +23,13 @@ export interface ClientPlatform extends Platform {
 export class ClientSupervisor extends Supervisor {
 	declare protected readonly platform: ClientPlatform;
 	private options: ClusterOptions = {};
-	private hasEnded = false;
-	declare private isLooking?: true;
-	/** The part of `callbackCount` that is not the program's. */
-	private ownCallbacks: number;
+	/** When the program's failure ends this waking. */
+	private endMs = Infinity;
 	/** False after a power-on, and once the board has stayed awake for long, as one on mains power does. */
 	private hasJustSlept = this.resetReason === RESET_DEEP_SLEEP;
 
 	constructor(platform: ClientPlatform, store: TextStore, resetReason: number) {
 		super(platform, store, resetReason);
-		this.ownCallbacks = platform.callbackCount();
 		if (this.count === 0 && !this.hasJustSlept) this.noteIfPossible("", FAILED);
 	}
 
@@ -43,24 +39,26 @@ export class ClientSupervisor extends Supervisor {
 
 	/** True if this waking cannot succeed any more, or has used up its time. */
 	hasFailed(nowMs: number): boolean {
-		return this.hasEnded || nowMs >= (this.options.awakeMs ?? Infinity);
-	}
-
-	/** Runs a function whose timers and sockets belong to Balsa, and last until the next boot. */
-	owning<Result>(act: () => Result): Result {
-		const before = this.platform.callbackCount();
-		const result = act();
-		this.ownCallbacks += this.platform.callbackCount() - before;
-		return result;
+		return nowMs >= Math.min(this.endMs, this.options.awakeMs ?? Infinity);
 	}
 
 	/** Sleeps as the program has asked. */
 	sleep(milliseconds: number): void {
 		this.noteIfPossible("", FAILED);
+		this.noteIfPossible("1", SLEEPS);
 		this.platform.deepSleep(milliseconds);
 	}
 
-	sleepAfterFailure(): void {
+	/** Ends a waking that has failed. After an outage, a board that never sleeps only restarts. */
+	startAgain(): void {
+		const maySleep = this.hasJustSlept || (this.options.awakeMs ?? this.options.retryMs) || this.store.read(SLEEPS);
+		if (maySleep || this.isLeftOut) return this.sleepAfterFailure();
+		this.print("the board restarts, because its program has crashed");
+		this.resume(BY_OUTAGE, "");
+		this.platform.restart();
+	}
+
+	private sleepAfterFailure(): void {
 		const { failedWakings } = this;
 		const sleepMs = this.options.retryMs ?? RETRY_MS << failedWakings;
 		this.print(`the program has not finished this waking, and starts again after a sleep of ${sleepMs / 1000} s`);
@@ -69,12 +67,14 @@ export class ClientSupervisor extends Supervisor {
 	}
 
 	override attach(runtime: Runtime, options: ClusterOptions): void {
-		this.runtime = runtime;
+		this.supervise(runtime);
 		this.options = options;
 	}
 
 	/** Nobody can ask a client board for its error, so it is not worth a write. */
-	override onCrash(): void {}
+	override onCrash(): void {
+		this.noteIfPossible("", RESUMED);
+	}
 
 	override recover(): void {
 		if (this.hasJustSlept) this.sleepAfterFailure();
@@ -84,6 +84,7 @@ export class ClientSupervisor extends Supervisor {
 	override calm(): void {
 		this.hasJustSlept = false;
 		this.noteIfPossible("", FAILED);
+		this.noteIfPossible("", SLEEPS);
 		super.calm();
 	}
 
@@ -94,24 +95,22 @@ export class ClientSupervisor extends Supervisor {
 
 	protected override onLeftOut(): void {
 		this.print("the program has crashed too often, and is left out of this waking");
-		this.hasEnded = true;
+		this.endMs = 0;
 	}
 
-	/** The error may have ended the program before its `sleep`. The waking has failed once nothing is left to run. */
-	protected override onExcused(): void {
-		if (this.isLooking) return;
-		const { platform } = this;
-		let idleLooks = 0;
-		const look = () => {
-			const isQuiet = platform.callbackCount() <= this.ownCallbacks;
-			// The runtime forgets a call that has ended only in its next turn.
-			if (isQuiet) this.runtime?.host.wake();
-			const isBusy = this.runtime?.activities.some(({ isPassive }) => !isPassive);
-			idleLooks = isQuiet && !isBusy ? idleLooks + 1 : 0;
-			// At the first look, the job of a promise may still be waiting.
-			if (idleLooks === 2) this.hasEnded = true;
-		};
-		this.isLooking = true;
-		this.owning(() => platform.timers.set(look, LOOK_MS, LOOK_MS));
+	protected override get mayStartAhead(): boolean {
+		return false;
+	}
+
+	/**
+	 * A client cannot tell an outage from a busy cluster, so no such error counts as a crash in a row. It ends the waking,
+	 * which lets a `sleep` in a `finally` and a visitor at the console finish first.
+	 */
+	protected override postpones(runtime: Runtime): boolean {
+		runtime.restartsFor = "error";
+		runtime.host.wake();
+		// A board that stays awake must not restart many times a minute.
+		this.endMs = this.hasJustSlept ? 0 : COPY_MS;
+		return true;
 	}
 }

@@ -57,7 +57,6 @@ class SimulatedPlace implements Simulation {
 
 export class SimulatedJobs implements Activity {
 	isOver = false;
-	readonly isPassive = true;
 	readonly #runtime: Runtime;
 	readonly #note: NoteFile;
 	readonly #hasPlainPins: () => boolean;

@@ -21,8 +21,9 @@ export function updateNatives(
 		restart: () => void timers.set(restart, RESTART_MS),
 		limitTrial() {
 			if (!isOnTrial) return;
-			timers.set(() => (globals["balsaSupervisor"] as Supervisor)["runtime"]?.jobReport(), LOOK_MS, LOOK_MS);
-			timers.set(() => globals["balsa"] ?? restart(), TRIAL_MS_MAX);
+			const supervisor = () => globals["balsaSupervisor"] as Supervisor;
+			timers.set(() => supervisor()["runtime"]?.jobReport(), LOOK_MS, LOOK_MS);
+			timers.set(() => (globals["balsa"] && !supervisor().isAhead) || restart(), TRIAL_MS_MAX);
 		},
 	};
 }

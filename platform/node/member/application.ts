@@ -6,7 +6,7 @@ import type { Host, OutputDriver } from "../../../application/access/host.ts";
 import { Cluster } from "../../../application/cluster.ts";
 import { type ClusterOptions, checkClusterOptions } from "../../../application/options.ts";
 import { lookForProblems } from "../../../application/problems/reporter.ts";
-import { excuseOf } from "../../../application/runtime/errors.ts";
+import { troubleOf } from "../../../application/runtime/errors.ts";
 import { Runtime } from "../../../application/runtime/runtime.ts";
 import { TIMEOUT_MS } from "../../../core/client/timing.ts";
 import type { Limits } from "../../../core/limits.ts";
@@ -77,7 +77,7 @@ export class NodeHost implements Host {
 	/** Without a supervisor, a crash ends the member as a failure of its node does. */
 	onUncaught(thrown: unknown): boolean {
 		if (this.#program.onUncaught && !this.#hasEnded) return this.#program.onUncaught(thrown);
-		const goesOn = this.#hasEnded || excuseOf(thrown) !== undefined;
+		const goesOn = this.#hasEnded || troubleOf(thrown) !== undefined;
 		if (goesOn) this.print(`nobody has caught ${thrown instanceof Error ? thrown : inspect(thrown)}`);
 		else setImmediate(() => this.#hasEnded || this.#fail(thrown));
 		return goesOn;
