@@ -11,7 +11,10 @@ function pumpAt(plant: Plant, station: Station, options: Partial<LeadOptions>, r
 	const isOn = withPins(plant, station);
 	const calls: string[] = [];
 	const callbacks = {
-		onStart: (token: number) => calls.push(token ? "start" : "alone"),
+		onStart(token: number) {
+			calls.push(token ? "start" : "alone");
+			output.write(1);
+		},
 		onStop: () => calls.push("stop"),
 	};
 	const job = station.cluster.lead("pump", { ...callbacks, ...options });

@@ -1,4 +1,4 @@
-/** `cluster.id` in the first lines of a program, long before the node of an ESP32 runs. */
+/** `cluster.id` in the first lines of a program, also without a leader. */
 import assert from "node:assert/strict";
 import { Boards } from "../../../host/exports/testing.ts";
 
@@ -11,7 +11,8 @@ describe("cluster.id on an ESP32", () => {
 		const [, board] = boards.all;
 		await boards.until(() => told(board.lines).length > 0 && board.cluster.isReady);
 		board.powerOn();
-		await boards.advance(100);
+		boards.split(board);
+		await boards.until(() => told(board.lines).length > 1);
 		assert.deepEqual(told(board.lines), ["id 2 2", "id 2 2"]);
 	});
 

@@ -7,7 +7,7 @@ import { Boards } from "../../../host/testing/boards.ts";
 const MINUTE = 60_000;
 const TASK_WATCHDOG = 6;
 const program = new URL("./failing.program.js", import.meta.url);
-const expectedErrors = /bad program|wacth|KEY_TOO_LARGE|has ended|NO_SPACE/;
+const expectedErrors = /bad program|wacth|KEY_TOO_LARGE|ClusterError/;
 
 // biome-ignore lint/suspicious/noExplicitAny: these programs make mistakes that types would forbid
 type Parts = Record<"Analog" | "add" | "Cluster" | "Digital" | "Queue" | "Serial" | "SNTP" | "Timer", any>;
@@ -59,13 +59,16 @@ describe("a member whose program fails", () => {
 		},
 	};
 	for (const [name, main] of Object.entries(EARLY))
-		it(`prints the error and pauses, if a new program ${name} before it has a Cluster`, async () => {
+		it(`prints the error and leaves a program out, if it ${name} before it has a Cluster`, async () => {
 			const { board, boards, state } = await start(main);
 			await boards.advance(20_000);
-			assert.deepEqual([state.runs, count(board, /stack overflow/), count(board, /pauses for 300 s/)], [5, 0, 1]);
+			assert.deepEqual(
+				[state.runs, count(board, /stack overflow/), failureOf(board)?.kind],
+				[5, 0, wire.PROGRAM_LEFT_OUT],
+			);
 			assert.ok(count(board, /bad program/) >= 5);
 			state.main = idle;
-			await boards.until(() => count(board, /node running/) > 0, 5 * MINUTE);
+			await boards.until(() => state.runs === 6, 5 * MINUTE);
 		});
 
 	it("says what a dead strip is, and what to do", async () => {
@@ -82,9 +85,10 @@ describe("a member whose program fails", () => {
 		const { board, boards, state } = await start(({ Cluster }) => new Cluster({ radio: { address: "" } }));
 		await boards.advance(10_000);
 		state.main = fail;
+		board.lines.length = 0;
 		board.powerOn();
 		await boards.advance(6 * MINUTE);
-		assert.deepEqual([count(board, /pauses for/), count(board, /node running/)], [2, 1]);
+		assert.deepEqual([count(board, /pauses for/), count(board, /node running/)], [2, 0]);
 	});
 
 	it("reports a crash with its error, a hang without that error, and nothing after a planned restart", async () => {
@@ -92,7 +96,7 @@ describe("a member whose program fails", () => {
 		await boards.advance(7000);
 		assert.equal(failureOf(board), undefined);
 		state.main = idle;
-		await boards.advance(3000);
+		await boards.advance(5000);
 		assert.equal(failureOf(board)?.kind, wire.PROGRAM_CRASHED);
 		assert.match(failureOf(board)?.error ?? "", /^RangeError: bad program, at fail/);
 		board.chip.boot(TASK_WATCHDOG);
@@ -114,23 +118,28 @@ describe("a member whose program fails", () => {
 
 	const misspelt: Main = async ({ Cluster }) => new Cluster().wacth("pump/");
 
-	it("stays on after an outage has ended its main, and reports that", async () => {
-		const { board, boards, state } = await start(({ Cluster }) => new Cluster().put("k", "v", { timeoutMs: 1 }));
-		await boards.advance(90_000);
-		assert.deepEqual([state.runs, failureOf(board)?.kind], [1, wire.PROGRAM_ENDED]);
+	it("reports a program that has not made its Cluster after a minute, until it does", async () => {
+		const { board, boards } = await start(({ Cluster, Timer }) => Timer.set(() => new Cluster(), 90_000));
+		await boards.advance(MINUTE);
+		assert.equal(failureOf(board), undefined);
+		await boards.advance(10_000);
+		assert.deepEqual(
+			[failureOf(board)?.kind, failureOf(board)?.error],
+			[wire.PROGRAM_ENDED, "it has not called new Cluster()"],
+		);
+		await boards.advance(30_000);
+		assert.equal(failureOf(board), undefined);
 	});
 
-	it("keeps reporting a crash when the error of a full store follows it", async () => {
-		const { board, boards, state } = await start(({ Cluster, Timer }) => [new Cluster(), Timer.set(fail, 8000)]);
-		await boards.advance(7000);
-		state.main = ({ Cluster }) => void [new Cluster(), Promise.reject(new Error("NO_SPACE"))];
-		await boards.advance(5000);
-		assert.deepEqual([count(board, /nobody has caught NO_SPACE/), failureOf(board)?.kind], [1, wire.PROGRAM_CRASHED]);
+	it("restarts without a crash if its program brings the radio, although the build has not said so", async () => {
+		const { board, boards } = await start(({ Cluster }) => new Cluster({ radio: { address: "" } }));
+		await boards.advance(MINUTE);
+		assert.deepEqual([board.boots, failureOf(board)], [2, undefined]);
 	});
 
 	it("prints where its main has rejected", async () => {
 		const { board, boards } = await start(misspelt);
-		await boards.advance(1000);
+		await boards.advance(3000);
 		assert.match(board.lines.join("\n"), /TypeError: .*wacth.*\n +at .*misspelt/);
 	});
 
@@ -138,7 +147,7 @@ describe("a member whose program fails", () => {
 		const { board, boards } = await start(
 			({ Cluster }) => void [new Cluster(), Promise.reject("bad program".repeat(50))],
 		);
-		await boards.advance(10_000);
+		await boards.advance(20_000);
 		assert.deepEqual([failureOf(board)?.kind, failureOf(board)?.error.length], [wire.PROGRAM_LEFT_OUT, 200]);
 	});
 
@@ -155,7 +164,7 @@ describe("a member whose program fails", () => {
 		["waits for a sensor before it has a Cluster", () => new Promise(() => {}), false],
 		["leaves a rejection uncaught", ({ Cluster }) => void [new Cluster(), Promise.reject("bad program")], false],
 		["makes a call that can never succeed", ({ Cluster }) => new Cluster().put("k".repeat(500), ""), false],
-		["ends in an outage", ({ Cluster }) => new Cluster().put("k", "v", { timeoutMs: 1 }), true],
+		["awaits a call that times out", ({ Cluster }) => new Cluster().put("k", "v", { timeoutMs: 1 }), false],
 		["works", idle, true],
 	];
 	for (const [name, main, isKept] of TRIALS)
@@ -174,7 +183,7 @@ describe("the network of a program", () => {
 	it("has its IP stack before the program can open a socket", async () => {
 		const stacks: boolean[] = [];
 		const { boards } = await start((_, { chip }) => stacks.push(chip.radio.hasIpStack));
-		await boards.advance(100);
+		await boards.until(() => stacks.length > 0);
 		assert.deepEqual(stacks, [true]);
 	});
 
@@ -238,33 +247,29 @@ describe("a client board whose program fails", () => {
 		assert.deepEqual([seconds <= 12, minutes], [true, 1]);
 	});
 
-	const ALIVE: Record<string, (parts: Parts) => () => void> = {
-		"a timer": ({ Timer }) =>
-			Timer.clear.bind(
-				Timer,
-				Timer.repeat(() => {}, 1000),
-			),
-		"a button": ({ Digital }) => {
-			const button = new Digital({ pin: 3, mode: Digital.Input, edge: Digital.Rising, onReadable() {} });
-			return () => button.close();
-		},
-		"a serial port": ({ Serial }) => {
-			const port = new Serial({ port: 1, baud: 9600, receive: 5, onReadable() {} });
-			return () => port.close();
-		},
-	};
-	for (const [name, open] of Object.entries(ALIVE))
-		it(`stays awake as long as ${name} may call the program`, async () => {
-			let close = () => {};
-			const { board, boards, state } = await start(async (parts) => {
-				close = open(parts);
-				await new parts.Cluster().put("sensors/soil", "0", { timeoutMs: 1 });
-			}, true);
-			await boards.advance(40_000);
-			assert.deepEqual([board.isOn, state.runs], [true, 1]);
-			close();
-			await boards.until(() => board.isAsleep, 1000);
+	it("restarts every 15 s in an outage with its outputs off in between, if it never sleeps", async () => {
+		const { board, boards, state } = await start(async ({ Cluster }) => {
+			const cluster = new Cluster();
+			cluster.output(4).write(1);
+			await cluster.put("sensors/soil", "0", { timeoutMs: 5000 });
+		}, true);
+		boards.setWifi(false);
+		await boards.advance(8000);
+		assert.deepEqual([board.pin(4), state.runs], [0, 1]);
+		await boards.until(() => state.runs === 10 || board.isAsleep, 3 * MINUTE);
+		assert.equal(state.runs, 10);
+		boards.setWifi(true);
+		await boards.until(({ all }) => all[0].cluster.get("sensors/soil") === "0" && board.pin(4) === 1, 25_000);
+	});
+
+	it("sleeps as long as it has asked in a finally, although the error is uncaught", async () => {
+		const { board, boards } = await asleep(({ Cluster }) => {
+			const cluster = new Cluster();
+			return cluster.put("sensors/soil", "0").finally(() => cluster.sleep(7 * MINUTE));
 		});
+		boards.setWifi(false);
+		assert.equal((await waking(boards, board))[1], 7);
+	});
 
 	it("ends a waking at awakeMs, although add would wait for the router", async () => {
 		const { board, boards } = await asleep(async ({ add, Cluster }) => {
@@ -314,7 +319,7 @@ describe("a client board whose program fails", () => {
 			[{ awakeMs: 5000 }, false, /a member must stay awake/],
 		] as const) {
 			const { boards } = await start(({ Cluster }) => new Cluster(options), isClient);
-			await assert.rejects(boards.advance(100), message);
+			await assert.rejects(boards.advance(3000), message);
 		}
 	});
 });

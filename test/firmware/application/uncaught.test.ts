@@ -1,4 +1,4 @@
-/** A mistake that nobody catches is a crash, wherever it happens. The error of an outage or of a full store is none. */
+/** An error that nobody catches is a crash, wherever it happens. outages.test.ts has the errors of outages and a full store. */
 import assert from "node:assert/strict";
 import { type Board, Boards } from "../../../host/exports/testing.ts";
 import { projects } from "../../host/testing/project.ts";
@@ -100,49 +100,37 @@ describe("an error that nobody catches", () => {
 		assert.deepEqual([board.boots, board.lines.filter((line) => line === "starts").length], [1, 2]);
 	});
 
-	/** Runs one board of three in an outage, where a put fails after 10 s. */
-	async function bootsAfter(handler: string): Promise<number> {
+	/** Runs one board of three in an outage, where a put fails after 10 s. @returns its count of crashes */
+	async function crashesAfter(handler: string): Promise<number> {
 		const code = `cluster.put("k", "v").catch((error) => { ${handler} });`;
 		const boards = await Boards.start({ program: program(code), key: false, expectedErrors: /./ });
-		for (const other of boards.all.slice(1)) other.cutPower();
-		await boards.advance(13_000);
-		assert.ok(hasLine(boards.all[0], /nobody has caught|stopped: /));
-		return boards.all[0].boots;
+		const [board, ...others] = boards.all;
+		for (const other of others) other.cutPower();
+		await boards.until(() => board.boots === 2, 28_000);
+		await boards.advance(100);
+		return Number(board.chip.nvs.get("crashes") ?? 0);
 	}
 
 	for (const handler of [
 		"throw error;",
 		'throw new Error("could not save", { cause: new Error("inner", { cause: error }) });',
-		'throw new Error("could not save: " + error.message);',
-		'throw new Error("could not save: " + error.code);',
-		"throw String(error);",
 		"return Promise.any([Promise.reject(error)]);",
 		"Timer.set(() => { throw error; });",
-		'Timer.set(() => { throw new Error("could not save: " + error); });',
 	])
-		it(`is no crash if an outage has caused it: ${handler}`, async () => assert.equal(await bootsAfter(handler), 1));
+		it(`is not counted if an outage has caused it: ${handler}`, async () =>
+			assert.equal(await crashesAfter(handler), 0));
 
 	for (const handler of [
 		'throw new Error("the sensor says TIMEOUT");',
+		'throw new Error("could not save: " + error.message);',
+		"throw String(error);",
 		"throw undefined;",
 		"error.code === NO_LEADER;",
 		'return cluster.put("k".repeat(500), "NO_LEADER");',
 		'const own = new Error("cycle"); own.cause = own; throw own;',
 		'Timer.set(() => { throw new Error("the state machine is BUSY"); });',
 	])
-		it(`is a crash in an outage too: ${handler}`, async () => assert.equal(await bootsAfter(handler), 2));
-
-	it("starts a program again after the outage that has ended its top level before its job", async () => {
-		const code = `const cluster = new Cluster(); await sleep(5000); await cluster.put("k", "v");
-			cluster.lead("pump").output(${PUMP}).write(1);`;
-		const boards = await Boards.start({ program: project(PRELUDE + code), key: false, expectedErrors });
-		boards.setWifi(false);
-		await boards.advance(100_000);
-		assert.deepEqual(bootsOf(boards), [1, 1, 1]);
-		boards.setWifi(true);
-		await boards.until(() => boards.high(PUMP).length === 1, 90_000);
-		assert.ok(boards.all.every((board) => !hasLine(board, /stopped: /)));
-	});
+		it(`is counted in an outage too: ${handler}`, async () => assert.equal(await crashesAfter(handler), 1));
 
 	const client = (code: string) => ({
 		program: project("new Cluster();"),
@@ -164,6 +152,8 @@ describe("an error that nobody catches", () => {
 		const code = `const cluster = new Cluster(); await cluster.put("sensors/soil", "7"); cluster.sleep(600_000);`;
 		const boards = await Boards.start(client(code));
 		const [[member], [board]] = [boards.all, boards.clients];
+		await boards.until(() => board.isAsleep);
+		await boards.wait(member.cluster.delete("sensors/soil"));
 		boards.setWifi(false);
 		board.powerOn();
 		const { boots } = board;
