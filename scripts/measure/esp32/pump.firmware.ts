@@ -1,6 +1,9 @@
 /** Runs examples/pump with the ESP32's whole firmware, fills its store, and counts what it allocates while nothing changes. */
 import type { Cluster } from "../../../application/cluster.ts";
+import { FIRMWARE_RUNNING } from "../../../core/ports.ts";
 import pump from "../../../examples/pump/main.js";
+import { CHIP, memberSupervisor } from "../../../firmware/application/chip.ts";
+import ChipCluster from "../../../firmware/emulated/balsa.js";
 import { state } from "../../../firmware/emulated/chip/stand-ins.ts";
 import {
 	CHUNK_BYTES_ALLOCATED,
@@ -72,9 +75,15 @@ async function measure(cluster: Cluster): Promise<void> {
 	print(JSON.stringify({ stage: "the store", keys }));
 	// The objects of the last call go with the next turns.
 	await run(1000);
-	report("its store is full, and it watches every key");
+	report("its store is full");
 	await makeRoom(cluster);
 	countQuiet();
+}
+
+/** Starts the pump behind its member, as a board does that has run this image before. */
+export function bootPump(): void {
+	state().settings["plainImage"] = `${CHIP.firmware.state(FIRMWARE_RUNNING)} `;
+	memberSupervisor().start(async () => ({ result: pump() }), ChipCluster);
 }
 
 /** Boots the pump, runs a scenario, and ends the emulator. */
@@ -82,7 +91,7 @@ export function besidePump(scenario: (cluster: Cluster) => Promise<void>): void 
 	stopWatchdog();
 	flashSetTimes(0, 0);
 	Object.assign(state().settings, { ssid: "barn", mac: "000000000000", identity: `${CLUSTER}/1.1` });
-	state().boot = pump;
+	state().boot = bootPump;
 	run(10_000);
 	scenario((globalThis as { balsa?: Cluster }).balsa as Cluster).then(
 		() => exit(0),

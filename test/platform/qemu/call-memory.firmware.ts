@@ -4,11 +4,11 @@ import { add, pulseCounter, Queue, update } from "../../../application/recipes/a
 import { ClusterError } from "../../../application/runtime/errors.ts";
 import { PROFILE_A } from "../../../core/limits.ts";
 import { Replica } from "../../../core/replica/replica.ts";
-import pump from "../../../examples/pump/main.js";
 import { MemberCluster } from "../../../firmware/application/cluster.ts";
 import { state } from "../../../firmware/emulated/chip/stand-ins.ts";
 import { exit, flashRead, flashSetTimes, flashSize, print, setTurn, stopWatchdog } from "../../../platform/qemu/board";
 import { CLUSTER, run } from "../../../scripts/measure/esp32/budget.firmware.ts";
+import { bootPump } from "../../../scripts/measure/esp32/pump.firmware.ts";
 import { report } from "../../../scripts/measure/firmware/footprint.firmware.ts";
 
 const STEP_MS = 20;
@@ -140,8 +140,8 @@ export default function main(): void {
 	flashSetTimes(0, 0);
 	Object.assign(state().settings, { ssid: "barn", mac: "000000000000", identity: `${CLUSTER}/1.1` });
 	const script = byteFromEnd(1);
-	if (script === 0) start(pump, measure);
-	else if (script === 1) start(pump, (cluster) => play(pileUp(cluster)));
+	if (script === 0) start(bootPump, measure);
+	else if (script === 1) start(bootPump, (cluster) => play(pileUp(cluster)));
 	else start(bareCluster, (cluster) => play(flood(cluster)));
 }
 
