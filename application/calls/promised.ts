@@ -112,7 +112,7 @@ export abstract class Promised<Result> extends Request implements Activity {
 
 	protected reject(error: ClusterError): void {
 		this.isOver = true;
-		if (this.promise) this.runtime.noteFailure(this.promise, this.startMs, error);
+		if (this.promise) this.runtime.supervisor?.onFailedCall(this.promise, this.startMs, error);
 		this.resolve(Promise.reject(error));
 	}
 

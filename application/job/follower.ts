@@ -18,7 +18,7 @@ interface Followed {
 export class Follower implements Activity {
 	private readonly runtime: Runtime;
 	private readonly output: Followed;
-	private readonly level: () => number | boolean;
+	private readonly compute: () => number | boolean;
 	private readonly everyMs: number;
 	private dueMs = 0;
 	/** Keys and their values in turns. They are kept until the store changes, because reading a key allocates. */
@@ -26,10 +26,10 @@ export class Follower implements Activity {
 	private changes = 0;
 	private lapsedSeconds = 0;
 
-	constructor(runtime: Runtime, output: Followed, level: () => number | boolean, everyMs: number) {
+	constructor(runtime: Runtime, output: Followed, compute: () => number | boolean, everyMs: number) {
 		this.runtime = runtime;
 		this.output = output;
-		this.level = level;
+		this.compute = compute;
 		this.everyMs = everyMs;
 	}
 
@@ -58,13 +58,13 @@ export class Follower implements Activity {
 
 	turn(nowMs: number): number {
 		if (nowMs < this.dueMs || this.isOver) return this.dueMs;
-		const { everyMs, level, output, runtime } = this;
+		const { everyMs, compute, output, runtime } = this;
 		const { isWanted } = output;
 		// At multiples of the period, so that followers share their turns.
 		this.dueMs = nowMs - (nowMs % everyMs) + everyMs;
 		runtime.follower = this;
 		try {
-			output.set(level());
+			output.set(compute());
 		} catch (error) {
 			output.set(false);
 			report(runtime, CALLBACK_WATCH, `the function of pin ${output.pin}`, error);

@@ -348,7 +348,7 @@ export abstract class Queued<Result> extends Wait implements Activity {
 
 	/** @param call this one, or one that has joined it */
 	protected reject({ promise, resolve }: Pick<Queued<Result>, "promise" | "resolve">, error: unknown): void {
-		this.runtime.noteFailure(promise, this.startMs, error);
+		this.runtime.supervisor?.onFailedCall(promise, this.startMs, error);
 		resolve(Promise.reject(error));
 	}
 

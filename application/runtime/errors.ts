@@ -72,7 +72,7 @@ export class ClusterError extends Error {
 	/** True if the write may have been applied, or may still be applied later. False if it certainly was not. */
 	declare readonly mayHaveHappened: boolean;
 	/**
-	 * When the call began, on a board with a supervisor (`Runtime.noteFailure`).
+	 * When the call began, on a board with a supervisor (`Supervision.onFailedCall`).
 	 * @internal
 	 */
 	declare startMs?: number;

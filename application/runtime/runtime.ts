@@ -2,7 +2,7 @@
 
 import type { Network } from "../../core/ports.ts";
 import type { Finding } from "../../core/wire/problems.ts";
-import { Calls, LEADER_SILENCE_MS } from "../access/call-queue.ts";
+import { Calls } from "../access/call-queue.ts";
 import type { Host } from "../access/host.ts";
 import type { Side } from "../access/side.ts";
 import type { View } from "../access/view.ts";
@@ -10,7 +10,6 @@ import { jobReport, workReport } from "../member/job-report.ts";
 import type { Link } from "../member/link.ts";
 import { MemberSide } from "../member/side.ts";
 import { RemoteSide } from "../remote/side.ts";
-import { type ClusterError, troubleOf } from "./errors.ts";
 
 const IDLE_MS_MAX = 60_000;
 /** The longest time for which a board's restart or a process's exit waits for the promise of an `onStop`. */
@@ -58,6 +57,8 @@ export interface Supervision {
 	readonly isAhead: boolean;
 	/** The program has got an answer about the store that its board's copy may contradict. */
 	onEarlyRead(): void;
+	/** The promise that the program has got for a call is about to reject. */
+	onFailedCall(call: Promise<unknown>, startMs: number, thrown: unknown): void;
 }
 
 function ignore(): void {}
@@ -191,41 +192,22 @@ export class Runtime {
 		if (!this.side.isReady) this.supervisor?.onEarlyRead();
 	}
 
-	/**
-	 * Call it when the promise that the program has got for a call rejects. A call that nobody awaits ends no function, so
-	 * after an outage or a full store its promise counts as handled.
-	 */
-	noteFailure(call: Promise<unknown>, startMs: number, thrown: unknown): void {
-		const error = this.supervisor && troubleOf(thrown);
-		if (!error) return;
-		error.startMs = startMs;
-		call.catch(ignore);
-	}
-
 	/** @returns the promise of a call that fails at once */
-	refused(error: ClusterError): Promise<never> {
+	refused(error: Error): Promise<never> {
 		const call = Promise.reject(error);
-		this.noteFailure(call, this.nowMs, error);
+		this.supervisor?.onFailedCall(call, this.nowMs, error);
 		return call;
 	}
 
-	/** Does `noteFailure` and `traced` for an async function. The frequent calls do that themselves, which takes less RAM. */
+	/** Tells the supervisor if an async function of the API fails. The frequent calls do that themselves, which takes less RAM. */
 	watched<Result>(call: Promise<Result>): Promise<Result> {
 		if (!this.supervisor) return this.traced(call);
 		const { nowMs } = this;
 		const result = call.catch((error) => {
-			this.noteFailure(result, nowMs, error);
+			this.supervisor?.onFailedCall(result, nowMs, error);
 			throw error;
 		});
 		return result;
-	}
-
-	/** @returns true if the board has lacked a leader at some time since the failed call began */
-	isOutage({ code, isPassing, startMs = Infinity }: ClusterError): boolean {
-		if (!isPassing && code !== "LEASE_NOT_FOUND") return false;
-		// Calls can pile up before the node has noticed that its leader is gone.
-		const isSilent = this.side.termSince(this.nowMs - LEADER_SILENCE_MS) < 0;
-		return this.isCutOff || isSilent || (this.calls.link.leaderSinceMs ?? 0) > startMs;
 	}
 
 	/** Calls `then` in the first turn in which the condition holds, or at `endMs`. Closing the `Cluster` does not cancel it. */

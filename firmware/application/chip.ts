@@ -8,7 +8,8 @@ import { NATIVE_FIRMWARE } from "../../platform/native/firmware.ts";
 import { limitTrial } from "../../platform/native/update";
 import { type AbortHook, printAbort, printLine, restartNow } from "../board/abort.ts";
 import type { TextStore } from "../board/settings.ts";
-import { type Platform, Supervisor } from "./supervisor.ts";
+import type { Platform } from "./failures.ts";
+import { Supervisor } from "./supervisor.ts";
 
 const DEAD_STRIP =
 	"dead strip: the build left out a built-in function that no module names. Write view.getInt16, not view[name] (docs/debugging.md)";

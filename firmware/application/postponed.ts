@@ -1,4 +1,8 @@
-/** The cases in which the crash of an outage or a full store waits. Meanwhile the board is suspended (`Runtime.isSuspended`). */
+/**
+ * What counts as an outage, and the cases in which the crash of an outage or a full store waits. Meanwhile the board is
+ * suspended (`Runtime.isSuspended`).
+ */
+import { LEADER_SILENCE_MS } from "../../application/access/call-queue.ts";
 import type { ClusterError } from "../../application/runtime/errors.ts";
 import type { Runtime } from "../../application/runtime/runtime.ts";
 import { CALM_MS } from "../board/crashes.ts";
@@ -13,9 +17,17 @@ export interface Postponement {
 	isCounted(): boolean;
 }
 
+/** @returns true if the board has lacked a leader at some time since the failed call began */
+export function isOutage(runtime: Runtime, { code, isPassing, startMs = Infinity }: ClusterError): boolean {
+	if (!isPassing && code !== "LEASE_NOT_FOUND") return false;
+	// Calls can pile up before the node has noticed that its leader is gone.
+	const isSilent = runtime.side.termSince(runtime.nowMs - LEADER_SILENCE_MS) < 0;
+	return runtime.isCutOff || isSilent || (runtime.calls.link.leaderSinceMs ?? 0) > startMs;
+}
+
 /** A job with `allowManyHoldersAfterMs` is meant to run through such trouble, and a restart would not end the trouble. */
 export function untilTroubleEnds(runtime: Runtime, error: ClusterError): Postponement | undefined {
-	if (runtime.isOutage(error)) return { isDue: () => !runtime.isCutOff, isCounted: () => false };
+	if (isOutage(runtime, error)) return { isDue: () => !runtime.isCutOff, isCounted: () => false };
 	if (error.code !== "NO_SPACE" && error.code !== "LEASE_LIMIT") return undefined;
 	const isFull = () => runtime.host.node?.member?.requests.reads.isFull === true;
 	// The board cannot see when a queue or the table of leases has room again.
@@ -29,6 +41,6 @@ export function untilTroubleEnds(runtime: Runtime, error: ClusterError): Postpon
  */
 export function untilOutageShows(runtime: Runtime, error: ClusterError): Postponement | undefined {
 	const hasShown = () => runtime.nowMs >= COPY_MS && runtime.host.id !== 0;
-	if (hasShown() || !runtime.isOutage(error)) return undefined;
+	if (hasShown() || !isOutage(runtime, error)) return undefined;
 	return { isDue: () => hasShown() || !runtime.isCutOff, isCounted: () => !runtime.isCutOff };
 }

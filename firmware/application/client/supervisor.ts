@@ -4,8 +4,9 @@ import type { ClusterOptions } from "../../../application/options.ts";
 import type { Runtime } from "../../../application/runtime/runtime.ts";
 import { RESET_DEEP_SLEEP } from "../../../core/text/resets.ts";
 import type { TextStore } from "../../board/settings.ts";
+import { BY_OUTAGE, type Platform } from "../failures.ts";
 import { COPY_MS } from "../postponed.ts";
-import { BY_OUTAGE, type Platform, RESUMED, Supervisor } from "../supervisor.ts";
+import { Supervisor } from "../supervisor.ts";
 
 /** A setting: how many wakings in a row have failed. It stops at FAILED_MAX, so a lasting failure does not wear the flash. */
 const FAILED = "failed";
@@ -73,7 +74,7 @@ export class ClientSupervisor extends Supervisor {
 
 	/** Nobody can ask a client board for its error, so it is not worth a write. */
 	override onCrash(): void {
-		this.noteIfPossible("", RESUMED);
+		this.endResumption();
 	}
 
 	override recover(): void {

@@ -99,7 +99,10 @@ describe("a program that awaits a call without catch", () => {
 		await boards.until(() => board.boots === 2);
 		const writes: string[] = [];
 		const { nvs } = board.chip;
-		nvs.set = (key, text) => writes.push(key) && Map.prototype.set.call(nvs, key, text);
+		nvs.set = (key, text) => {
+			writes.push(key);
+			return Map.prototype.set.call(nvs, key, text);
+		};
 		await boards.until(() => board.boots === 9, 10 * MINUTE);
 		assert.deepEqual([writes, isInSafeMode(board)], [[], false]);
 	});
@@ -159,6 +162,13 @@ describe("a call that nobody awaits", () => {
 		const boards = await start(CALLS, { boards: 1 });
 		await fillStore(boards, boards.all[0]);
 		await boards.advance(MINUTE);
+		assert.deepEqual(bootsOf(boards), [1]);
+	});
+
+	it("is listed if the cluster has no lease left for it", async () => {
+		const puts = `for (let at = 0; at < 20; at++) { cluster.put("k" + at, "1", { ttlSeconds: 64 << at % 19 }); await sleep(500); }`;
+		const boards = await start(puts, { boards: 1 });
+		await boards.until(() => listed(boards.all[0]) === "WRITE_REFUSED");
 		assert.deepEqual(bootsOf(boards), [1]);
 	});
 
