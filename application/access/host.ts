@@ -88,6 +88,8 @@ export interface Host {
 	 * @returns false if the program crashes, soon after the caller has returned
 	 */
 	onUncaught?(thrown: unknown): boolean;
+	/** Only on a board: is called before a restart that has waited for a leader, so that the next boot finds it as soon. */
+	keepNetwork?(): void;
 	/** Prints one line for the operator. */
 	print(line: string): void;
 	/** Asks for one turn of the Raft node and the runtime, soon after the caller has returned. */

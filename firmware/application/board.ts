@@ -16,6 +16,7 @@ import { DeviceClock } from "../../platform/moddable/clock.ts";
 import { DeviceEntropy } from "../../platform/moddable/entropy.ts";
 import { Board } from "../board/board.ts";
 import { checkJournalVersion, followReturn, journalOwner, WIPING } from "../board/journal-owner.ts";
+import { keepNetwork } from "../board/networks.ts";
 import { messageOf } from "../board/text.ts";
 import { entropyOfBoot } from "./boot-entropy.ts";
 import { marked, memberSupervisor, timeSocketOf } from "./chip.ts";
@@ -121,6 +122,10 @@ export class ApplicationBoard extends Board implements Host {
 
 	onUncaught(thrown: unknown): boolean {
 		return this.crashes.onUncaught(thrown);
+	}
+
+	keepNetwork(): void {
+		keepNetwork(this);
 	}
 
 	print(text: string): void {
