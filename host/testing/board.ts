@@ -3,7 +3,7 @@ import type { Post } from "../../application/alerts/post.ts";
 import type { Cluster } from "../../application/cluster.ts";
 import type { Campaign } from "../../application/job/campaign.ts";
 import { checkOptions } from "../../application/runtime/data.ts";
-import { troubleOf } from "../../application/runtime/errors.ts";
+import { type ClusterError, troubleOf } from "../../application/runtime/errors.ts";
 import type { Runtime } from "../../application/runtime/runtime.ts";
 import type { Member } from "../../core/replica/member.ts";
 import { RESET_SOFTWARE } from "../../core/text/resets.ts";
@@ -26,14 +26,18 @@ import { Flash } from "./language/preloading.ts";
 import { type Boot, enter, type LibraryName, libraryOf, on } from "./library.ts";
 import { LooseWiring, type OnDevice } from "./loose-wiring.ts";
 import { checkingEntities, type Observer, observed, observedRecipes, shortened } from "./observed.ts";
+import { asTest, isOfTest } from "./own-calls.ts";
 import type { Program } from "./program.ts";
 import { Monitor } from "./usage/monitor.ts";
-import { currentPlace, type Place, reportWrites } from "./usage/places.ts";
+import { override } from "./usage/outputs.ts";
+import { type Call, type Place, placeOf, reportCalls } from "./usage/places.ts";
 import type { Usage } from "./usage/usage.ts";
 
 const LINES_MAX = 1000;
 /** The clock advances by a millisecond after this many readings in one turn, so that a busy-wait loop ends. */
 const READINGS_PER_MS = 100;
+/** The line with which the supervisor announces a restart that has waited. */
+const RESTART = /the board (restarts, because its program has (read|crashed).*)/;
 
 /** The faults of a board's radio link, for `Board.setLink`. A field that is left out means no such fault. */
 export interface Link {
@@ -83,8 +87,8 @@ export interface Bench {
 	onEvent(board: Board, text: string): void;
 	/** As `Observer.onWrite`. */
 	onWrite(board: Board, outcome: string): void;
-	/** In a thorough test: the program is about to write. */
-	onPlace(board: Board, place: Place, timeoutMs: number): void;
+	/** In a thorough test: the program is about to make a call. @returns true if the call is to be refused */
+	onCall(board: Board, place: Place, call: Call): boolean;
 	onDevice(board: Board, ...exchange: Parameters<OnDevice>): ReturnType<OnDevice>;
 	/** A board is about to start a job. */
 	onStart(job: string): void;
@@ -149,6 +153,7 @@ export class Board implements Connections {
 	#partLine = "";
 	#startsTrial = false;
 	#isIdle = false;
+	#hasStarted = false;
 	/** True from a call of `System.restart` until the boot. */
 	#isRestarting = false;
 
@@ -251,7 +256,8 @@ export class Board implements Connections {
 	}
 
 	/**
-	 * The `Cluster` that the board's program has made. Pass the promise of a call to `Boards.wait`, so that time passes.
+	 * The board's `Cluster`. It works before the program has started, and neither the test's reads nor its failed calls
+	 * restart the board. Pass the promise of a call to `Boards.wait`, so that time passes.
 	 * Reading this field throws while the board is off.
 	 */
 	get cluster(): Cluster {
@@ -260,7 +266,7 @@ export class Board implements Connections {
 		const cluster = boot.globals["balsa"];
 		if (!this.isOn || cluster === undefined)
 			throw new NoCluster(`board ${this.id} is off, or has not made its Cluster`);
-		return entering(cluster as Cluster, boot, this.runtime);
+		return asTest(cluster as Cluster, boot, this.runtime);
 	}
 
 	/**
@@ -283,6 +289,23 @@ export class Board implements Connections {
 	 */
 	get deviceNames(): ReadonlySet<string> {
 		return this.#wiring.devices;
+	}
+
+	/**
+	 * True once the program has started in this boot.
+	 * @internal
+	 */
+	get hasStarted(): boolean {
+		return this.isOn && this.#hasStarted;
+	}
+
+	/**
+	 * True in the moment between the arrival of the store's copy and the start of the program.
+	 * @internal
+	 */
+	get isStarting(): boolean {
+		const runtime = this.#hasStarted ? null : this.runtime;
+		return runtime?.supervisor?.isAhead === true && runtime.isReady && !runtime.isWindingDown && !this.isHanging;
 	}
 
 	/** @internal */
@@ -508,7 +531,42 @@ export class Board implements Connections {
 	/** An exception that nobody catches fails the test. If it is an outage's, or the test expects it, the firmware gets it as on a chip. */
 	#abort(thrown: unknown): void {
 		if (!troubleOf(thrown) && !this.#bench.isExpected(thrown)) throw thrown;
-		this.chip.abort(this.#boot.globals, thrown, () => this.#bench.onEvent(this, "an exception restarts the board"));
+		this.#noteUncaught(thrown);
+		const cause = `nobody has caught ${troubleOf(thrown)?.code ?? thrown} at ${this.#lineOf(thrown)}`;
+		this.chip.abort(this.#boot.globals, thrown, () => this.#bench.onEvent(this, `restarts, because ${cause}`));
+	}
+
+	#lineOf(thrown: unknown): string {
+		return this.program.lineIn(Object(troubleOf(thrown) ?? thrown).stack ?? "");
+	}
+
+	/** Warns if the error of an outage or a full store crashes the program. That is no crash on a board of release 0.9.0. */
+	#noteUncaught(thrown: unknown): void {
+		const code = troubleOf(thrown)?.code;
+		const { closings = 0, isWindingDown } = this.runtime ?? {};
+		// A client board that has called `sleep`, as in a `finally`, ends its waking anyway.
+		const isEnding = isWindingDown || (closings > 0 && this.#bench.profile === "client");
+		if (!code || code === "CLOSED" || code === "CANCELLED" || isEnding || this.sources) return;
+		this.#bench.usage.noteUncaught(this.#lineOf(thrown), code);
+	}
+
+	/** The firmware knows best which errors have a rule of their own, so the test looks at those that reach the supervisor. */
+	#watchSupervisor(supervisor: Supervisor): void {
+		const onUncaught = supervisor.onUncaught.bind(supervisor);
+		override(supervisor, "onUncaught", (thrown) => {
+			if (isOfTest(thrown)) return true;
+			this.#noteUncaught(thrown);
+			return onUncaught(thrown);
+		});
+	}
+
+	/** @returns a refusal, if a thorough test wants one in place of this call */
+	#onCall(call: Call, Refusal: typeof ClusterError): Promise<never> | undefined {
+		const place = this.program.writes && placeOf(call.caller, this.program);
+		if (!place || !this.#bench.onCall(this, place, call)) return undefined;
+		const error = new Refusal(call.reason, call.verb);
+		this.#bench.onEvent(this, `the test refuses ${call.verb} at ${place.lines[0]}: ${error.code}`);
+		return this.runtime?.refused(error);
 	}
 
 	#showInput(name: string, level: string): void {
@@ -549,7 +607,7 @@ export class Board implements Connections {
 		this.chip.config["plainProgram"] = this.#isIdle || isPlainProgram(program.ownCode) ? "1" : "0";
 		const update = this.slots?.(restart) ?? updateNatives(this.#startsTrial, timers, restart, globals);
 		const flash = new Flash();
-		this.#startsTrial = false;
+		this.#startsTrial = this.#hasStarted = false;
 		this.#boot = { modules: { ...modules, update }, globals };
 		this.#flash = flash;
 		this.#writes = [];
@@ -566,10 +624,10 @@ export class Board implements Connections {
 		});
 		const Own = provided["balsa"]["default"] as { new (): Cluster; supervisor(): Supervisor };
 		const supervisor = Own.supervisor();
+		this.#watchSupervisor(supervisor);
 		// The test learns of a failure first, and the supervisor in the next turn of this board.
 		const passOn = (thrown: unknown) => new Promise<never>((_, reject) => timers.set(() => reject(thrown)));
 		const onEnd = (reason: unknown) => {
-			this.#bench.usage.noteLeft(reason, "the main function");
 			this.#bench.onThrown("nobody has caught", reason);
 			return passOn(reason);
 		};
@@ -579,11 +637,13 @@ export class Board implements Connections {
 			return passOn(thrown);
 		};
 		const makeCluster = async () => ({ result: void new Own() });
-		const run = () =>
-			(this.#isIdle ? makeCluster() : program.run(provided, scope)).then(
+		const run = () => {
+			this.#hasStarted = true;
+			return (this.#isIdle ? makeCluster() : program.run(provided, scope)).then(
 				({ result }) => ({ result: Promise.resolve(result).catch(onEnd) }),
 				onCrash,
 			);
+		};
 		this.#begin = () => {
 			this.#begin = null;
 			supervisor.start(
@@ -608,6 +668,7 @@ export class Board implements Connections {
 					throw new TypeError("keys need the key-value store; with your own state machine, leave out the option keys");
 			},
 			onNote: (text) => bench.usage.note(text),
+			onEvent: (text) => bench.onEvent(this, text),
 			usage: bench.usage,
 			onTimeOfDay: () => (bench.usage.clock.shared = true),
 			onThrown: (callback, thrown) => bench.onThrown(`board ${this.id}: ${callback} has thrown`, thrown),
@@ -628,11 +689,7 @@ export class Board implements Connections {
 		};
 		const Cluster = observed(library["default"] as never, observer);
 		const recipes = observedRecipes(library as never, observer);
-		if (bench.program.writes)
-			reportWrites(Cluster, recipes, (timeoutMs) => {
-				const place = currentPlace(bench.program);
-				if (place) bench.onPlace(this, place, timeoutMs);
-			});
+		reportCalls(Cluster, recipes, (call) => this.#onCall(call, library["ClusterError"] as typeof ClusterError));
 		return {
 			...provided({
 				Cluster,
@@ -654,38 +711,8 @@ export class Board implements Connections {
 		for (const line of lines) {
 			if (this.lines.push(line) > LINES_MAX) this.lines.shift();
 			this.#bench.onLine(this, line);
+			const [, restart] = RESTART.exec(line) ?? [];
+			if (restart) this.#bench.onEvent(this, restart);
 		}
 	}
-}
-
-/** Whether a call's result acts on its board later, as a watch, a job, an output and the iterator of `list` do. */
-function isHandle(result: unknown): result is object {
-	return ["close", "next", "write"].some((method) => typeof Object(result)[method] === "function");
-}
-
-/** A test's own read without a copy of the store restarts no board. */
-function asTest<Result>(runtime: Runtime | null, call: () => Result): Result {
-	if (runtime === null) return call();
-	const { supervisor } = runtime;
-	runtime.supervisor = undefined;
-	try {
-		return call();
-	} finally {
-		runtime.supervisor = supervisor;
-	}
-}
-
-/** Wraps an object so that each use of it, and of a handle that it returns, runs on the given board. */
-function entering<Target extends object>(target: Target, boot: Boot, runtime: Runtime | null): Target {
-	const get = (_: Target, name: string | symbol) => {
-		const member = on(boot, () => Reflect.get(target, name));
-		if (typeof member !== "function") return member;
-		return (...given: unknown[]) => {
-			const result = on(boot, () => asTest(runtime, () => member.apply(target, given)));
-			// The test may await a call only after time has passed.
-			if (result instanceof Promise) result.catch(() => {});
-			return isHandle(result) ? entering(result, boot, runtime) : result;
-		};
-	};
-	return new Proxy(target, { get });
 }

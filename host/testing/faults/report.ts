@@ -35,7 +35,7 @@ export interface FaultReport extends Costs {
 	readonly idleOutputs: readonly number[];
 	/** The timers of 10 s or more that have never fired, each with the file and line that sets it. */
 	readonly unreachedTimers: readonly { readonly where: string; readonly delayMs: number }[];
-	/** The endless loops and main functions that a failed call has ended. */
+	/** The lines of the calls whose failure has ended a function in a run with random faults, such as "main.js:12". */
 	readonly ended: readonly string[];
 	/** What is probably wrong with the program or the test. It is empty unless the test has `strict: false`. */
 	readonly warnings: readonly string[];
@@ -66,7 +66,7 @@ export class Totals {
 		this.#hasJobs ||= usage.holders.size > 0;
 		for (const [pin, { hasChanged }] of usage.outputs) if (!this.#outputs.get(pin)) this.#outputs.set(pin, hasChanged);
 		for (const [name, kind] of usage.timers) if (!this.#timers.get(name)?.hasFired) this.#timers.set(name, kind);
-		for (const what of usage.ended) this.#ended.add(what);
+		for (const what of usage.ended.keys()) this.#ended.add(what);
 	}
 
 	note(text: string): void {

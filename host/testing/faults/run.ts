@@ -22,7 +22,7 @@ export interface RunOptions extends BoardsOptions, StageOptions {
 	readonly faults?: number;
 	/**
 	 * By default, further runs follow the random faults. They keep a board or a majority dead for as long as the `model`
-	 * needs, fail a write at each place where the program writes, and try the limits and choices of each entity. They let
+	 * needs, fail each call of the program once, and try the limits and choices of each entity. They let
 	 * boards hang and brown out, devices fail, digital inputs bounce and analog inputs go to either end. A later release
 	 * may add faults, and so fail more programs.
 	 *

@@ -1,11 +1,12 @@
 /** One run of `tryFaults`: lets time pass under the workload, checks the goal, and keeps the timeline. */
 import { LEASE_SECONDS } from "../../../application/job/lease.ts";
+import { DONE } from "../../../core/reasons.ts";
 import { Random } from "../../../sim/random.ts";
-import { type Bench, type Board, NoCluster } from "../board.ts";
+import { type Board, NoCluster } from "../board.ts";
 import type { Boards, BoardsOptions, Rule } from "../boards.ts";
 import { ask, unmet } from "../conditions.ts";
 import { isJoined } from "../network.ts";
-import type { Place } from "../usage/places.ts";
+import type { Call, Place } from "../usage/places.ts";
 import { HOUR_MS, seconds } from "./duration.ts";
 import { Recovery } from "./recovery.ts";
 import { States } from "./states.ts";
@@ -92,7 +93,12 @@ export class Stage {
 	readonly gapsMs = new Map<string, number>();
 	/** The same for the exchanges with each simulated device. */
 	readonly deviceGapsMs = new Map<string, number>();
-	onPlace: Bench["onPlace"] = () => {};
+	/** By name: the places of all calls that an outage or a full store can fail, in a thorough test. */
+	readonly calls = new Map<string, Place>();
+	/** Is called before each write that is not refused. */
+	onPlace: (board: Board, place: Place, timeoutMs: number) => void = () => {};
+	/** Is asked before each of the `calls`. */
+	refuses: (place: Place) => boolean = () => false;
 	/** By board, and place or device. */
 	readonly #usedMs = new Map<string, number>();
 	#part: "steps" | "interrupted" | "sequel" = "steps";
@@ -121,15 +127,25 @@ export class Stage {
 		this.#random = new Random(options.seed ?? 1);
 		this.#recovery = new Recovery(boards, this.goalMs);
 		this.states = new States(boards);
-		boards.hooks.onEvent = ({ id }, text) => this.timeline.addEvent(boards.nowMs, id, text);
-		boards.hooks.onPlace = (board, place, timeoutMs) => {
-			this.places.set(place.name, place);
-			this.#noteGap(this.gapsMs, board, place.name);
-			this.onPlace(board, place, timeoutMs);
+		boards.hooks.onEvent = ({ id }, text) => {
+			this.timeline.addEvent(boards.nowMs, id, text);
+			// That restart belongs to the fault which has kept the copy of the store away. A crash gets no such time.
+			if (text.startsWith("restarts, because its program has read")) this.#recovery.disturb();
 		};
+		boards.hooks.onCall = (...given) => this.#onCall(...given);
 		boards.hooks.onDevice = (board, device) => void this.#noteGap(this.deviceGapsMs, board, device);
 		for (const { id, inputs } of boards.network.boards)
 			for (const [name, level] of inputs) this.timeline.addEvent(0, id, `${name} is ${level}`);
+	}
+
+	#onCall(board: Board, place: Place, { isWrite, reason, timeoutMs }: Call): boolean {
+		if (reason !== DONE) this.calls.set(place.name, place);
+		if (reason !== DONE && this.refuses(place)) return true;
+		if (!isWrite) return false;
+		this.places.set(place.name, place);
+		this.#noteGap(this.gapsMs, board, place.name);
+		this.onPlace(board, place, timeoutMs);
+		return false;
 	}
 
 	#noteGap(gapsMs: Map<string, number>, { id }: Board, name: string): void {
@@ -223,13 +239,13 @@ export class Stage {
 	}
 
 	/**
-	 * Waits until all members are in the network again, because the time for the goal begins only then. It goes on until
-	 * jobs and their keys are usually back.
+	 * Waits until all members are in the network again, and none still has to restart for an early read. The time for the goal
+	 * begins only then. It goes on until jobs and their keys are usually back.
 	 */
 	async recover(): Promise<void> {
 		await this.pass(REJOIN_MS, () => {
 			this.#recovery.disturb();
-			return this.boards.all.every(isJoined);
+			return this.boards.all.every((board) => isJoined(board) && board.runtime?.restartsFor !== "read");
 		});
 		await this.pass(RECOVERY_MS);
 	}

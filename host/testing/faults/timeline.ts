@@ -20,7 +20,7 @@ function kindOf(event: string): string {
 
 /** When lines must go, those with the lowest rank go first. */
 function rankOf({ repeats, text }: Line): number {
-	if (/: [A-Z_]+$|exception/.test(text)) return 3;
+	if (/: [A-Z_]+$|: restarts, /.test(text)) return 3;
 	if (/: (analog )?input /.test(text) && repeats) return 0;
 	return Number(!text.endsWith(": done")) + Number(repeats === undefined);
 }

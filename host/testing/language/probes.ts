@@ -1,6 +1,6 @@
 /**
  * Adds calls of `$probe` to a bundled program, for what a test cannot see from outside: the program's variables, its
- * buffers, and the end of a loop that should never end. No line moves, so the source map stays right.
+ * buffers, and the rounds of its loops. No line moves, so the source map stays right.
  */
 import { parse } from "@babel/parser";
 import type { Node } from "@babel/types";
@@ -11,8 +11,6 @@ export interface Probe {
 	class(made: { prototype: unknown }): void;
 	/** @returns the buffer */
 	buffer(where: string, made: unknown): unknown;
-	/** An exception leaves an endless loop. @returns the exception */
-	left(where: string, thrown: unknown): unknown;
 	/** A loop begins another round, in a thorough test. */
 	round(where: string): void;
 	/** A method is called by a computed key. @returns the key */
@@ -41,36 +39,14 @@ const BUFFER = /^(ArrayBuffer|(Big)?(Int|Uint|Float)\d+(Clamped)?Array)$/;
 const WRITE = /^(put|transaction|propose)$/;
 /** The assignments that are likely to hide a property of a prototype. Probing all would slow a test down. */
 const HIDING = /^[\w$]+\.((name|message|constructor|toString|valueOf) = |[\w$]+ = .*(\.bind\(|=>|function))/;
-const FUNCTION = /Function|Method/;
-const BREAKABLE = /Function|Method|^(For|While|DoWhile|Switch)/;
 
-/** @param closed the types of nodes whose children are left out @returns each node below one, with its parent */
-function* below(parent: Node, closed?: RegExp): Generator<[Node, Node]> {
+/** @returns each node below one, with its parent */
+function* below(parent: Node): Generator<[Node, Node]> {
 	for (const child of Object.values(parent).flat() as Node[]) {
 		if (typeof child?.type !== "string") continue;
 		yield [child, parent];
-		if (!closed?.test(child.type)) yield* below(child, closed);
+		yield* below(child);
 	}
-}
-
-function has(parent: Node, isWanted: (node: Node) => unknown, closed?: RegExp): boolean {
-	return [...below(parent, closed)].some(([node]) => isWanted(node));
-}
-
-/** @returns the body of a loop without an exit, or of an async function whose last statement repeats the function */
-function endlessBody(node: Node, parent: Node): Node | null {
-	if (node.type === "ForStatement" || node.type === "WhileStatement" || node.type === "DoWhileStatement") {
-		const hasExit =
-			(node.test && !("value" in node.test && node.test.value)) ||
-			has(node, (one) => one.type === "ReturnStatement" || (one.type === "BreakStatement" && one.label), FUNCTION) ||
-			has(node, (one) => one.type === "BreakStatement", BREAKABLE);
-		return hasExit ? null : node.body;
-	}
-	if (!("async" in node && node.async && "body" in node && node.body.type === "BlockStatement")) return null;
-	const id = ("id" in node && node.id) || (parent.type === "VariableDeclarator" && parent.id);
-	const last = node.body.body.at(-1);
-	const isOwn = (one: Node) => one.type === "Identifier" && id && id.type === "Identifier" && one.name === id.name;
-	return last?.type === "ExpressionStatement" && has(last, isOwn) ? node.body : null;
 }
 
 function roundsOf(node: Node, where: string): Insertion[] {
@@ -119,12 +95,7 @@ function insertionsFor(node: Node, parent: Node, where: string, code: string): I
 			[node.start, `$probe.buffer(${quoted}, `],
 			[node.end, ")"],
 		];
-	const body = endlessBody(node, parent);
-	if (body === null) return [];
-	return [
-		[body.start, "{ try { "],
-		[body.end, ` } catch (thrown) { throw $probe.left(${quoted}, thrown); } }`],
-	];
+	return [];
 }
 
 /** @param whereOf returns the user's file and line for a position in the bundle, or "" if the code is not the user's */

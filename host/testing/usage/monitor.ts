@@ -55,11 +55,6 @@ export class Monitor implements Probe {
 		return made;
 	}
 
-	left(where: string, thrown: unknown): unknown {
-		this.setting.usage.noteLeft(thrown, `the loop at ${where}`);
-		return thrown;
-	}
-
 	round(where: string): void {
 		const atMs = this.setting.nowMs();
 		if (atMs !== this.#turn.atMs) this.#turn = { atMs, rounds: 0 };

@@ -1,4 +1,7 @@
-/** Notices writes that an output ignores, and a watchdog that the program feeds only while its board holds the job. */
+/**
+ * Notices writes that an output ignores, an output that the start of its job has left off, and a watchdog that the program
+ * feeds only while its board holds the job.
+ */
 import type { Campaign } from "../../../application/job/campaign.ts";
 import type { Output, OutputOptions, Outputs } from "../../../application/job/output.ts";
 import type { Usage } from "./usage.ts";
@@ -18,9 +21,9 @@ export function watchOutputs<Handle>(handle: Handle, name: string, usage: Usage)
 	const open = job.output.bind(job);
 	const written = new Set<number>();
 
-	function watchWrites(output: Output, pin: number, { runtime }: Outputs): void {
-		const write = output.write.bind(output);
-		override(output, "write", (level) => {
+	function watchWrites(output: Output, verb: "follow" | "write", pin: number, { runtime }: Outputs): void {
+		const real = output[verb];
+		override(output, verb, (level: unknown, ...rest: unknown[]) => {
 			written.add(pin);
 			if (job.startedMs === 0) usage.fedOnStandby.add(name);
 			// A restart or a failure closes all jobs without telling the program.
@@ -28,7 +31,16 @@ export function watchOutputs<Handle>(handle: Handle, name: string, usage: Usage)
 				usage.note(
 					`pin ${pin} stays off, because its job ${name} is closed. To give a job up for a while, use setFault. After a new lead, open the output again`,
 				);
-			write(level);
+			Reflect.apply(real, output, [level, ...rest]);
+		});
+	}
+
+	function watchProblem(outputs: Outputs): void {
+		const problem = outputs.problem.bind(outputs);
+		override(outputs, "problem", (bytes) => {
+			const finding = problem(bytes);
+			if (finding) usage.warn(`the job ${name} has onStart, so ${finding.text}`);
+			return finding;
 		});
 	}
 
@@ -39,7 +51,7 @@ export function watchOutputs<Handle>(handle: Handle, name: string, usage: Usage)
 			const isExpired = output && outputs.runtime.nowMs >= output.fedUntilMs;
 			if (isExpired && job.startedMs === 0 && !written.has(output.pin) && !usage.fedOnStandby.has(name))
 				usage.warn(
-					`the watchdog of pin ${output.pin} has expired on a standby, which now cannot take over the job ${name}. Call write on every board, also while it does not hold the job`,
+					`the watchdog of pin ${output.pin} has expired on a standby, which now cannot take over the job ${name}. Use follow, or call write on every board, also while it does not hold the job`,
 				);
 			return output;
 		});
@@ -48,7 +60,10 @@ export function watchOutputs<Handle>(handle: Handle, name: string, usage: Usage)
 	override(job, "output", (pin: number, options?: OutputOptions) => {
 		const output = open(pin, options);
 		const outputs = job.outputs as Outputs;
-		if (!Object.hasOwn(output, "write")) watchWrites(output, pin, outputs);
+		// A board of release 0.9.0 has neither `follow` nor `problem`.
+		for (const verb of ["follow", "write"] as const)
+			if (verb in output && !Object.hasOwn(output, verb)) watchWrites(output, verb, pin, outputs);
+		if ("problem" in outputs && !Object.hasOwn(outputs, "problem")) watchProblem(outputs);
 		if (options?.watchdogMs !== undefined && !Object.hasOwn(outputs, "mostUrgent")) watchStalls(outputs);
 		return output;
 	});

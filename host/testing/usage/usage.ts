@@ -38,14 +38,12 @@ export class Usage {
 	readonly timers = new Map<string, TimerKind>();
 	/** By key: the entities that the program has given to `servePage`. */
 	readonly entities = new Map<string, Entity>();
-	/** The loops and main functions that a failed call has ended. */
-	readonly ended = new Set<string>();
+	/** By the line of each call whose failure has ended a function: the warning. */
+	readonly ended = new Map<string, string>();
 	/** The arrays that have kept growing, in a program that never shortens one. */
 	readonly appended = new Set<string>();
 	/** By the form of a key, such as "log/N": when each such key was written. It is null once a key was written twice. */
 	readonly newKeys = new Map<string, Map<string, number> | null>();
-	/** By error: the endless loop or the main function that it has left. */
-	readonly #left = new WeakMap<object, string>();
 	readonly #warned = new Set<string>();
 	readonly #noted = new Set<string>();
 	readonly #onWarning: (text: string) => void;
@@ -95,15 +93,11 @@ export class Usage {
 		}
 	}
 
-	noteLeft(thrown: unknown, what: string): void {
-		if (thrown instanceof Error && !this.#left.has(thrown)) this.#left.set(thrown, what);
-	}
-
-	/** An outage has failed a call, and the program has not caught its error. */
-	noteUncaught(error: object): void {
-		const what = this.#left.get(error);
-		if (what === undefined) return;
-		this.ended.add(what);
-		this.warn(`${what} has ended, because a call failed in an outage. Catch the error, and try again later`);
+	/** An outage or a full store has failed the call at this line, and the program has not caught the error. */
+	noteUncaught(line: string, code: string): void {
+		if (this.ended.has(line)) return;
+		const warning = `a function has ended, because nobody catches the ${code} of the call at ${line}. An outage or a full store then crashes the program. Catch the error, or do not await the call`;
+		this.ended.set(line, warning);
+		this.warn(warning);
 	}
 }

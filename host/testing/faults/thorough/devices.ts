@@ -21,6 +21,7 @@ async function tryDevice(trials: Trials, options: RunOptions, target: Target): P
 	const { note, programs } = trials;
 	const [faulty, healthy] = [new FailingDevice(target), new FailingDevice(target)];
 	const outcome = await run(options, programs, () => [], faulty);
+	trials.keep(outcome, () => new FailingDevice(target));
 	if (!outcome.failure) {
 		if (!faulty.isReached) note(`${target.device} has not failed, because the program has not used it`);
 		else if (!faulty.isComplete) note(`${target.device} has met only some of its faults. Raise extraMs for the others`);

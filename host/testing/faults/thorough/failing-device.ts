@@ -3,7 +3,7 @@ import type { Board } from "../../board.ts";
 import type { Rule } from "../../boards.ts";
 import { ask } from "../../conditions.ts";
 import { isSerial, LATE_MS, type OnDevice } from "../../loose-wiring.ts";
-import { currentPlace } from "../../usage/places.ts";
+import { placeOf } from "../../usage/places.ts";
 import { duration, HOUR_MS } from "../duration.ts";
 import type { Sequel } from "../run.ts";
 import { RECOVERY_MS, type Stage } from "../stage.ts";
@@ -172,7 +172,7 @@ export class FailingDevice implements Sequel {
 function placeOn({ program }: Board): string | undefined {
 	const { stackTraceLimit } = Error;
 	Error.stackTraceLimit = FRAMES_MAX;
-	const place = currentPlace(program);
+	const place = placeOf(new Error(), program);
 	Error.stackTraceLimit = stackTraceLimit;
 	return place?.name;
 }

@@ -26,8 +26,8 @@ function lenient(condition: Rule, isOver: () => boolean): Rule {
 	});
 }
 
-export function runTrial(
-	{ programs }: Trials,
+export async function runTrial(
+	{ keep, programs }: Trials,
 	options: RunOptions,
 	{ goal, isLong = false, play }: Pick<RuleTrial, "goal" | "isLong" | "play">,
 ): Promise<Outcome> {
@@ -36,12 +36,13 @@ export function runTrial(
 		...(options.rule && { rule: lenient(options.rule, () => isOver) }),
 		...(goal && { goal: lenient(goal, () => isOver) }),
 	};
-	return run({ ...unjudged(options), ...conditions }, programs, () => [], {
+	const outcome = await run({ ...unjudged(options), ...conditions }, programs, () => [], {
 		async play(stage) {
 			await play(stage);
 			isOver = isLong;
 		},
 	});
+	return keep(outcome, () => ({ play }));
 }
 
 /** @returns the run that fails the test, if one does */

@@ -78,17 +78,17 @@ export async function trySettings(trials: Trials, { options, stage: first }: Out
 	const slowestMs = Math.max(DWELL_MS_MIN, first.states.latestMs, ...first.gapsMs.values());
 	const dwellMs = Math.min(PATIENCE * slowestMs, first.hourMs / all.length);
 	let last = all[0];
-	const attempt = (settings: readonly Setting[], pace: Pace) =>
-		run(unjudged(options), trials.programs, () => [], {
-			async play(stage) {
-				await stage.recover();
-				for (last of settings) {
-					const before = await store(trials, stage, last);
-					await liveWith(stage, dwellMs, pace);
-					await store(trials, stage, before);
-				}
-			},
-		});
+	async function attempt(settings: readonly Setting[], pace: Pace): Promise<Outcome> {
+		async function play(stage: Stage): Promise<void> {
+			await stage.recover();
+			for (last of settings) {
+				const before = await store(trials, stage, last);
+				await liveWith(stage, dwellMs, pace);
+				await store(trials, stage, before);
+			}
+		}
+		return trials.keep(await run(unjudged(options), trials.programs, () => [], { play }), () => ({ play }));
+	}
 	const hastened = await attempt(all, early);
 	if (!hastened.failure) return undefined;
 	// A timeout that fires early may throw in a correct program, so only a run in true time counts.

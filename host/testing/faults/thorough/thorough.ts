@@ -7,6 +7,7 @@ import { tryDevices } from "./devices.ts";
 import { tryDoubleFaults } from "./double-faults.ts";
 import { tryHangs } from "./hangs.ts";
 import { tryInputs } from "./inputs.ts";
+import { Refusals } from "./refusals.ts";
 import { trySettings } from "./settings.ts";
 import { survey } from "./survey.ts";
 import { failedWithout, type Trials } from "./trial.ts";
@@ -15,10 +16,11 @@ import { Writes } from "./writes.ts";
 export class Thorough {
 	readonly #trials: Trials;
 	readonly #writes: Writes;
+	readonly #refusals = new Refusals();
 
-	constructor(trials: Trials) {
-		this.#trials = trials;
-		this.#writes = new Writes(trials);
+	constructor(trials: Omit<Trials, "keep">) {
+		this.#trials = { ...trials, keep: (...given) => this.#refusals.keep(...given) };
+		this.#writes = new Writes(this.#trials);
 	}
 
 	/**
@@ -26,7 +28,12 @@ export class Thorough {
 	 * @returns the first run that fails the test
 	 */
 	async follow(passed: Outcome, isFirst: boolean): Promise<Outcome | undefined> {
-		if (!isFirst) return this.#writes.tryPlaces(passed);
+		this.#refusals.keep(passed);
+		const failed = await (isFirst ? this.#tryAll(passed) : this.#writes.tryPlaces(passed));
+		return failed ?? this.#refusals.tryKept(this.#trials);
+	}
+
+	async #tryAll(passed: Outcome): Promise<Outcome | undefined> {
 		return (
 			(await tryDeaths(this.#trials, passed)) ??
 			(await this.#writes.tryPlaces(passed)) ??

@@ -1,7 +1,7 @@
 /** What the further runs of a thorough test share. */
 import type { Programs } from "../../boards.ts";
 import type { FaultReport } from "../report.ts";
-import { isBroken, needlessNote, type Outcome, type RunOptions } from "../run.ts";
+import { isBroken, needlessNote, type Outcome, type RunOptions, type Sequel } from "../run.ts";
 import { messageOf, type Stage } from "../stage.ts";
 import { PATIENCE } from "../tour.ts";
 
@@ -18,6 +18,8 @@ export interface Trials {
 	readonly programs: Programs;
 	/** For the report. */
 	readonly tried: Record<keyof Required<FaultReport>["thorough"], number>;
+	/** Keeps a run, so that the calls which it has reached are refused later. */
+	keep(outcome: Outcome, again?: () => Sequel): Outcome;
 	note(text: string): void;
 	warn(text: string): void;
 }

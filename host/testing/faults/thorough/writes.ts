@@ -58,7 +58,8 @@ export class Writes {
 	async trySlowPlaces({ options, stage }: Outcome): Promise<Outcome | undefined> {
 		if (stage.boards.usage.timers.size === 0) return undefined;
 		const steps = [{ fault: fireTimers, seed: 0, isExtra: false }];
-		return this.tryPlaces(await run(quiet(unjudged(options)), this.#trials.programs, () => steps), true);
+		const hastened = await run(quiet(unjudged(options)), this.#trials.programs, () => steps);
+		return this.tryPlaces(this.#trials.keep(hastened), true);
 	}
 
 	#targetsIn({ stage }: Outcome, before: Target): Target[] {
@@ -82,6 +83,7 @@ export class Writes {
 		const what = writeAt(places[places.length - 1]);
 		const control = (quietMs = target.quietMs) => this.#run(base, { ...target, quietMs, loss: undefined });
 		const outcome = await this.#run(base, target);
+		this.#trials.keep(outcome, () => new FailingWrite(target));
 		// Timers that fire early cause warnings of their own, such as a full store.
 		const found = isHastened ? { ...outcome, warnings: [], notes: [] } : outcome;
 		const failed = await judged(this.#trials, found, { fault: `a failure of ${what}`, control, isHastened });
