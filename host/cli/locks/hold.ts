@@ -34,7 +34,6 @@ export interface HoldOptions extends ConnectionOptions {
 	grace: number;
 	wait?: number;
 	keepTrying?: boolean;
-	endAll?: boolean;
 }
 
 /** For the help of both commands. */
@@ -46,8 +45,8 @@ If balsa gets a signal, or loses the lock because no member can be reached, it s
 COMMAND has started: first with SIGTERM, and after --grace with SIGKILL. No other program gets the lock before that,
 unless somebody deletes its key or revokes its lease.
 
-If COMMAND exits by itself, the processes that it has started keep running, unless you give --end-all. A daemon that has
-its own session (setsid) always keeps running.
+If COMMAND exits by itself, the processes that it has left behind are stopped in the same way, before the lock is
+released. To start a daemon that keeps running, give it its own session with setsid.
 
 If balsa itself is killed with SIGKILL, the next holder waits until the lease ends. COMMAND's process group is killed too,
 except at a terminal, where COMMAND keeps running even when another program has the lock.
@@ -72,7 +71,7 @@ export function addHoldOptions(command: Command): Command {
 			"--keep-trying",
 			"also keep waiting while the cluster is down or has no free lease; --wait without --timeout implies this",
 		)
-		.option("--end-all", "when the command exits, end the processes that it has left behind")
+		.option("--end-all", "has no effect: the processes that the command leaves behind always end")
 		.hook("preAction", () => {
 			if (command.getOptionValue("wait") !== undefined && command.getOptionValueSource("timeout") === "default")
 				command.setOptionValue("keepTrying", true);
@@ -110,25 +109,23 @@ function lost(what: string): CommandFailure {
 	);
 }
 
-/** Runs a command until it has ended. @throws CommandFailure with its exit code, unless that is 0 */
+/** Runs a command until all its processes have ended. @throws CommandFailure with its exit code, unless that is 0 */
 async function run(
 	words: readonly string[],
 	owned: Ownership,
 	what: string,
 	signals: Signals,
-	{ endAll, grace }: HoldOptions,
+	{ grace }: HoldOptions,
 ): Promise<void> {
 	const job = new Job(words, { BALSA_TOKEN: String(owned.token), BALSA_KEY: Buffer.from(owned.key).toString() });
 	let ending: Promise<void> | undefined;
 	const end = (signal: NodeJS.Signals) => (ending ??= job.end(signal, Math.min(grace, owned.keptMs() - KILL_MS)));
 	let isLost = false;
-	let isSignalled = false;
 	void owned.ended.then(() => {
 		isLost = true;
 		return end("SIGTERM");
 	});
 	signals.hear = (signal) => {
-		isSignalled = true;
 		if (ENDING.includes(signal) && ending === undefined) void end(signal);
 		// A terminal tells all programs in the foreground by itself.
 		else if (ENDING.includes(signal) || !job.isAtTerminal) job.signal(signal);
@@ -136,8 +133,8 @@ async function run(
 	const [code, signal] = await job.exited.catch((error: Error) => {
 		throw new CommandFailure(EXIT_NOT_FOUND, `the command does not start: ${error.message}`);
 	});
-	if (endAll || isLost || isSignalled || signal !== null) await end("SIGTERM");
-	else job.leave();
+	await job.settle();
+	await end("SIGTERM");
 	if (isLost) throw lost(what);
 	const exitCode = code ?? EXIT_SIGNAL + (signal === null ? 0 : constants.signals[signal]);
 	if (exitCode !== 0) throw new CommandFailure(exitCode, "");

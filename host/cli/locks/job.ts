@@ -14,6 +14,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { hasInEnvironment, livingProcesses, type Process } from "./process-table.ts";
 
 const LOOK_MS = 50;
+const SETTLE_MS = 500;
 
 function hasTerminal(): boolean {
 	try {
@@ -39,7 +40,7 @@ export class Job {
 	readonly #guard: ChildProcess | undefined;
 	/** The processes of the last look. They stay known when their parents end. */
 	#known = new Set<number>();
-	#isLeftAlone = false;
+	#isOver = false;
 
 	constructor([program, ...words]: readonly string[], variables: NodeJS.ProcessEnv) {
 		const env = { ...process.env, ...variables, BALSA_JOB: this.#mark };
@@ -50,7 +51,7 @@ export class Job {
 
 	/** Sends a signal to all processes. @param signal 0 only looks @returns false if none is left */
 	signal(signal: NodeJS.Signals | 0): boolean {
-		if (this.#isLeftAlone) return false;
+		if (this.#isOver) return false;
 		const all = livingProcesses();
 		const own = all.find(({ pid }) => pid === process.pid);
 		const members = this.isAtTerminal
@@ -67,17 +68,19 @@ export class Job {
 		return members.length > 0;
 	}
 
+	/** Waits a moment for the remaining processes. After `setsid daemon &`, the shell may exit before `setsid` has run. */
+	async settle(): Promise<void> {
+		const endMs = performance.now() + SETTLE_MS;
+		while (this.signal(0) && performance.now() < endMs) await sleep(LOOK_MS);
+	}
+
 	/** Sends the signal, and SIGKILL after the grace. Resolves when no process is left. */
 	async end(signal: NodeJS.Signals, graceMs: number): Promise<void> {
 		const killMs = performance.now() + graceMs;
 		for (let isLeft = this.signal(signal); isLeft; isLeft = this.signal(performance.now() < killMs ? 0 : "SIGKILL"))
 			await sleep(LOOK_MS);
-		this.leave();
-	}
-
-	/** Lets the remaining processes run on: they get no more signals, not even when this process ends. */
-	leave(): void {
-		this.#isLeftAlone = true;
+		// Another process may get the id of the first one now.
+		this.#isOver = true;
 		this.#guard?.kill("SIGKILL");
 	}
 

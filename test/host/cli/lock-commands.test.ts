@@ -105,20 +105,23 @@ describe("balsa lock and elect", () => {
 		return livingProcesses().some(({ pid }) => pid === Number(readFileSync(file, "utf8")));
 	}
 
-	it("let a server run on that the command has started, also when they have ended themselves", async () => {
-		const file = join(cluster.folder, "server");
-		assert.deepEqual(await once(start("lock", ...family(file, "exit 7")).child, "close"), [7, null]);
+	(process.platform === "linux" ? it : it.skip)("let a daemon run on, also if its setsid comes late", async () => {
+		const file = join(cluster.folder, "daemon");
+		const script = `(sleep 0.1; exec setsid sleep 60) >/dev/null 2>&1 & echo $! >${file}; exit 7`;
+		assert.deepEqual(await once(start("lock", "job", "--", "sh", "-c", script).child, "close"), [7, null]);
 		await sleep(200);
 		assert.equal(lives(file), true);
 		process.kill(Number(readFileSync(file, "utf8")), "SIGKILL");
 	});
 
-	it("end what the command has left behind on request, or if it was killed, and keep its exit code", async () => {
-		const [left, orphan] = ["left", "orphan"].map((name) => join(cluster.folder, name));
-		assert.equal((await run("lock", "--end-all", ...family(left, "exit 7"))).code, 7);
-		assert.equal((await run("lock", ...family(orphan, "kill -9 $$"))).code, 128 + 9);
-		assert.deepEqual([lives(left), lives(orphan)], [false, false]);
-	});
+	for (const [end, code] of Object.entries({ "exit 0": 0, "exit 7": 7, "kill -9 $$": 128 + 9 }))
+		it(`end what the command leaves behind at "${end}" before the next holder begins, and keep its exit code`, async () => {
+			const file = join(cluster.folder, `left${code}`);
+			const holding = run("lock", ...family(file, end));
+			await eventually(() => existsSync(file));
+			const next = run("lock", "job", "--", "sh", "-c", `! grep -qs ') [^Z]' /proc/$(cat ${file})/stat`);
+			assert.deepEqual([(await next).code, (await holding).code, lives(file)], [0, code, false]);
+		});
 
 	it("end all processes of the command when the lock is lost", async () => {
 		const file = join(cluster.folder, "lost");
