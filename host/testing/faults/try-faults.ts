@@ -27,6 +27,8 @@ const SEEDS = 20;
 const YEARS_END = "2026-12-31T23:59:30Z";
 /** The same time of day and day of the week, in the middle of a month. */
 const DAYS_END = "2026-01-15T23:59:30Z";
+/** The options of Node.js that decide which code a test runs. */
+const CHOOSES_CODE = /^--(import|require|conditions|env-file(-if-exists)?|test-(name|skip)-pattern)=/;
 const UNMEASURED: Costs = { store: { keys: 0, bytes: 0, keysPerHour: 0, bytesPerHour: 0 }, flashYears: Number.NaN };
 
 /** The options of `tryFaults`, which include those of `Boards.start`. */
@@ -56,7 +58,9 @@ function command(): string {
 	if (process.env["npm_lifecycle_event"] === "test") return "npm test";
 	const [file = "", ...words] = process.argv.slice(1);
 	const typed = (word: string) => (/^[\w./=:-]+$/.test(word) ? word : quoted(word));
-	return ["node", ...process.execArgv, relative(".", file), ...words].map(typed).join(" ");
+	// `node --test` gives a test's process all of its options, also those that nobody has typed.
+	const options = process.execArgv.filter((word) => !process.env["NODE_TEST_CONTEXT"] || CHOOSES_CODE.test(word));
+	return ["node", ...options, relative(".", file), ...words].map(typed).join(" ");
 }
 
 type Start = Pick<RunOptions, "date" | "ticks">;
