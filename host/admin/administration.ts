@@ -29,6 +29,7 @@ import {
 	votingRole,
 } from "../../platform/node/client/membership.ts";
 import { CommandFailure, EXIT_UNKNOWN, explanationOf, failureOf, refused } from "../terminal/exit.ts";
+import { obstacleOf } from "./obstacle.ts";
 import { setNumbers } from "./timeouts.ts";
 
 export interface AdministrationOptions {
@@ -56,6 +57,8 @@ const LOOK_MS = 100;
 const ASK_MS = 5000;
 /** A leader that still has its majority answers within this time, also during an erase. */
 const ANSWER_MS_MIN = 2000;
+/** What keeps a learner out must last so long, because a process needs a moment to take the cluster's profile. */
+const OBSTACLE_MS = 6000;
 /** The first of the reasons after which a client may try again (core/reasons.ts). */
 const NOW_MIN = 200;
 
@@ -72,6 +75,8 @@ export class Administration {
 	#unknownIndex = -1;
 	/** True if the leader has refused the last change for the time being. */
 	#wasRefused = false;
+	/** What keeps the learner from catching up, and since when. */
+	#obstacle: { readonly failure: CommandFailure; readonly sinceMs: number } | undefined;
 
 	/** Starts the time limit of one command. */
 	constructor(client: BalsaClient, options: AdministrationOptions) {
@@ -200,10 +205,10 @@ export class Administration {
 	}
 
 	/** Makes a learner a voter once it has caught up. The same change can remove another member. */
-	#vote(member: Incarnation, old: Incarnation | undefined): (page: Membership) => Step {
+	#vote(member: Incarnation, old: Incarnation | undefined): (page: Membership) => Promise<Step> {
 		/** The log's last index at the last read: a round of copying ends when the learner has that entry. */
 		let lastIndex = Number.POSITIVE_INFINITY;
-		return (page) => {
+		return async (page) => {
 			const learner = page.find(member);
 			const left = old === undefined ? undefined : page.find(old);
 			if (learner === undefined)
@@ -216,8 +221,9 @@ export class Administration {
 				const hasRound = learner.match >= lastIndex;
 				lastIndex = page.lastIndex;
 				this.#reason = NOT_CAUGHT_UP;
-				if (!hasRound) return "wait";
+				if (!hasRound) return this.#waitFor(member, page);
 			}
+			this.#obstacle = undefined;
 			return page.wish((rows) => {
 				if (old !== undefined) rows.delete(incarnationName(old));
 				const priority = left?.priority ?? learner.priority ?? 0;
@@ -226,12 +232,21 @@ export class Administration {
 		};
 	}
 
+	/** @throws CommandFailure if waiting for this learner is in vain */
+	async #waitFor(learner: Incarnation, page: Membership): Promise<Step> {
+		const failure = await obstacleOf(this.#client, page, learner, ANSWER_MS_MIN);
+		const sinceMs = this.#obstacle?.sinceMs ?? performance.now();
+		this.#obstacle = failure && { failure, sinceMs };
+		if (failure && performance.now() - sinceMs >= OBSTACLE_MS) throw failure;
+		return "wait";
+	}
+
 	/** Reads the page and takes the next step, until there is none left. */
-	async #reach(step: (page: Membership) => Step): Promise<Membership> {
+	async #reach(step: (page: Membership) => Step | Promise<Step>): Promise<Membership> {
 		for (;;) {
 			const page = await this.page();
 			if (page.isSettled()) {
-				const next = step(page);
+				const next = await step(page);
 				if (next === "there") return page;
 				if (next !== "wait") {
 					const done = await this.#change(page, next);
@@ -287,6 +302,7 @@ export class Administration {
 				EXIT_UNKNOWN,
 				`OUTCOME_UNKNOWN: no answer in time: the change may have happened, or may yet. Check with \`balsa member list\` once there is a leader; until then, \`balsa status\` shows which members answer${stage}`,
 			);
+		if (this.#obstacle !== undefined) throw this.#obstacle.failure;
 		throw failureOf(this.#reason, `${explanationOf(this.#reason) ?? "the time is over"}${stage}`);
 	}
 }

@@ -13,14 +13,15 @@ import {
 	type Place,
 } from "../../platform/node/client/membership.ts";
 import { hasAddress } from "../../platform/node/drivers/names.ts";
-import { addressName, addressNumber } from "../../platform/node/drivers/network.ts";
+import { addressName, addressNumber, type Endpoint } from "../../platform/node/drivers/network.ts";
 import { Administration, type Priority } from "../admin/administration.ts";
 import { SWITCH_OFF } from "../admin/cautions.ts";
 import { GIVE_NEW_KEY, lacksKey } from "../admin/key-problems.ts";
 import { membersJson, memberTable } from "../admin/member-table.ts";
+import { oldRelease, rowOf } from "../admin/obstacle.ts";
 import { TIMEOUTS, type TimeoutsName, timeoutsOption } from "../admin/timeouts.ts";
 import { addConnectionOptions, type JsonOptions, withClient } from "../connect/connection.ts";
-import { statusAt } from "../connect/identify.ts";
+import { askAt, statusAt } from "../connect/identify.ts";
 import { resolveMember, type Target } from "../connect/target.ts";
 import { MEMBER_PORT } from "../emulator/switch/addresses.ts";
 import { failureOf, refused, usage } from "../terminal/exit.ts";
@@ -110,6 +111,13 @@ async function checkKey(id: number, node: Status, hands: Hands): Promise<void> {
 	);
 }
 
+/** Refuses a node of too old a release before it is added, because it would stop at the leader's first snapshot. */
+async function checkRelease(node: Incarnation, where: Endpoint, { administration, target }: Hands): Promise<void> {
+	const { peers } = await askAt(target, where, (client) => client.peers(node.id, STATUS_MS));
+	const failure = oldRelease(node, rowOf(peers, node), await administration.page());
+	if (failure !== undefined) throw failure;
+}
+
 /** Finds out a new node's incarnation, whether it is a witness, and the address at which the others reach it. */
 async function newcomer(name: MemberName, options: NewcomerOptions, hands: Hands): Promise<Newcomer> {
 	const { client, target } = hands;
@@ -139,7 +147,10 @@ async function newcomer(name: MemberName, options: NewcomerOptions, hands: Hands
 	const reached = board === undefined ? where : { address: board.virtualAddress, port: MEMBER_PORT };
 	const problem = unusableAddress(addressNumber(reached.address), reached.port);
 	if (problem !== "") throw usage(`BAD_ADDRESS: ${problem}`);
-	if (status !== undefined) await checkKey(id, status, hands);
+	if (status !== undefined) {
+		await checkRelease({ id, incarnation }, where, hands);
+		await checkKey(id, status, hands);
+	}
 	const isWitness = options.witness === true || status?.witness === 1;
 	return { id, incarnation, isWitness, address: addressNumber(reached.address), port: reached.port };
 }

@@ -21,14 +21,22 @@ function openAt(cluster: Omit<ClientOptions, "members">, members: readonly Endpo
 	return BalsaClient.open({ ...cluster, members, locate: () => undefined });
 }
 
-/** Asks the node at exactly this address for its status. Another node with its id may run elsewhere. */
-export async function statusAt(
+/** Asks the node at exactly this address. Another node with its id may run elsewhere. */
+export async function askAt<Answer>(
+	cluster: Omit<ClientOptions, "members">,
+	node: Endpoint,
+	ask: (client: BalsaClient) => Promise<Answer>,
+): Promise<Answer> {
+	const client = await openAt(cluster, [node]);
+	return ask(client).finally(() => client.destroy());
+}
+
+export function statusAt(
 	cluster: Omit<ClientOptions, "members">,
 	node: Endpoint,
 	timeoutMs: number,
 ): Promise<StatusAnswer> {
-	const client = await openAt(cluster, [node]);
-	return client.status(node.id, timeoutMs).finally(() => client.destroy());
+	return askAt(cluster, node, (client) => client.status(node.id, timeoutMs));
 }
 
 class Search {

@@ -1,7 +1,10 @@
 /** Members of the previous release, built from the repository's history, run with today's code and are updated to it. */
 import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
 import { join } from "node:path";
 import { BASE_LEVEL } from "../../core/level.ts";
+import { CLUSTER_ID, HostCluster } from "../host/cli/host-cluster.ts";
 import { LAST_RELEASE } from "../stored/releases.ts";
 import { type Build, inHistory, LEVELS, releasedBuild, todaysBuild } from "./builds.ts";
 import { done, IDS, MixedCluster, until } from "./mixed-cluster.ts";
@@ -170,6 +173,22 @@ async function roll(level: number): Promise<void> {
 	}
 }
 
+async function refuseOld(): Promise<void> {
+	using cluster = await HostCluster.start(1, 1, undefined, [], LAST_RELEASE.level + 1);
+	const own = ["--id=2", "--data", cluster.folder];
+	await done(old, ["format", "--join", "--no-key", ...own, "--cluster-id", CLUSTER_ID]);
+	const child = spawn(process.execPath, [old.path, "serve", ...own, "--peers", cluster.addresses([2])]);
+	try {
+		await once(child.stdout, "data");
+		for (const name of ["2", "2.1"]) {
+			const { error } = await cluster.balsa("member", "add", name, "--address", cluster.address(2), "--timeout=3000");
+			assert.match(error, /^balsa: LEVEL_NOT_SPOKEN: 2\.1 cannot join, because it runs too old a release/m);
+		}
+	} finally {
+		child.kill("SIGKILL");
+	}
+}
+
 describe(`processes of ${LAST_RELEASE.version} with today's code:`, () =>
 	inHistory([LAST_RELEASE], () => {
 		before(async () => {
@@ -178,6 +197,7 @@ describe(`processes of ${LAST_RELEASE.version} with today's code:`, () =>
 
 		describe("a mixed cluster of profile M, with a key", () => describeMix("M", true));
 		describe("a mixed cluster of profile F, without a key", () => describeMix("F", false));
+		it("a cluster of a later level refuses one, and says why", refuseOld);
 		describe("a rolling update loses no write, has one holder, and reaches the base level", () => {
 			for (const level of LEVELS) it(`from level ${level}`, () => roll(level));
 		});

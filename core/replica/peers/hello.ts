@@ -84,6 +84,8 @@ export class Hello {
 	limits = 0;
 	/** Fingerprint of the cluster's first configuration; 0 while the node waits to be added and has not learned it. */
 	first = 0;
+	/** For a node that waits to be added: the fingerprint of the cluster's limits, once it has found that they differ. */
+	clusterLimits = 0;
 	readonly boots: Boots;
 	/** Datagrams since boot that had a valid tag but were for another receiver. */
 	forOthers = 0;
@@ -282,9 +284,12 @@ export class Hello {
 	private onAnswer(message: Message, slot: number): void {
 		const { addresses, network, raft } = this;
 		const difference = this.differenceOf(message);
+		const { fields, view } = message;
+		// A member whose limits differ from its cluster's has never got an entry.
+		if (raft.isBlank && difference === OTHER_LIMITS && fields[HELLO_LAST_INDEX] > 0)
+			this.clusterLimits = fields[HELLO_LIMITS];
 		raft.sharedCompared(this.frame.sender, difference);
 		// A node that waits to be added takes the fingerprint from answers, until it has found a leader.
-		const { fields, view } = message;
 		if (raft.isBlank && raft.leader === NOBODY && difference !== OTHER_LIMITS && fields[HELLO_FIRST] !== 0)
 			this.share(fields[HELLO_FIRST]);
 		if (slot === NOBODY) return;

@@ -1,10 +1,8 @@
 /** Reads what made a cluster, apart from its keys: a backup carries it to the new one. */
-import { limitsFingerprint } from "../../../core/limits.ts";
-import { METRIC_LIMITS } from "../../../core/wire/records.ts";
 import type { BalsaClient } from "../../../platform/node/client/client.ts";
 import { addressName } from "../../../platform/node/drivers/network.ts";
-import { PROFILES } from "../../../platform/node/member/profile.ts";
 import { failureOf, refused } from "../../terminal/exit.ts";
+import { profileAt } from "../obstacle.ts";
 import { type Settings, sharedNumbers } from "./file.ts";
 
 /** @throws CommandFailure if the cluster does not answer */
@@ -15,15 +13,13 @@ export async function readSettings(client: BalsaClient, timeoutMs: number): Prom
 	if (status === undefined)
 		throw refused(`UNREACHABLE: member ${leader} has stopped answering; the backup is not complete. Try again`);
 	// A path that loses long datagrams may lose this one. A restore then says that it lacks the profile.
-	const metrics = await client.metrics(leader, timeoutMs);
-	const limits = metrics?.samples.find(([metric]) => metric === METRIC_LIMITS)?.[2];
-	const profile = PROFILES.find((one) => limitsFingerprint(one.limits) === limits);
+	const profile = await profileAt(client, leader, timeoutMs);
 	const { configuration, rows } = membership;
 	return {
 		configuration: sharedNumbers(configuration),
 		members: rows.map(({ address, id, port }) => `${id}=${addressName(address)}:${port}`),
 		priorities: Object.fromEntries(rows.flatMap(({ id, priority = 0 }) => (priority > 0 ? [[id, priority]] : []))),
 		hasKey: status["keyId"] !== 0,
-		...(profile === undefined ? {} : { profile: profile.name }),
+		...(profile === undefined ? {} : { profile }),
 	};
 }

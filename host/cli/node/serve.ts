@@ -1,20 +1,24 @@
 /** The command serve: this process becomes a member of a cluster. */
 import { existsSync } from "node:fs";
 import type { Command } from "commander";
+import { EVENT_DIFFERS } from "../../../core/events.ts";
 import type { Trace } from "../../../core/ports.ts";
 import type { Replica } from "../../../core/replica/replica.ts";
 import { unusableAddress } from "../../../core/text/address-check.ts";
 import { eventText } from "../../../core/text/event-text.ts";
 import type { ClusterId } from "../../../platform/node/drivers/cluster-id.ts";
 import { hasAddress } from "../../../platform/node/drivers/names.ts";
-import { addressNumber } from "../../../platform/node/drivers/network.ts";
+import { addressNumber, type Endpoint } from "../../../platform/node/drivers/network.ts";
 import { BalsaMember, flashPath } from "../../../platform/node/member/member.ts";
+import type { Profile } from "../../../platform/node/member/profile.ts";
 import { Refusal } from "../../../platform/node/refusal.ts";
 import { resolveMember } from "../../connect/target.ts";
 import { refused, usage } from "../../terminal/exit.ts";
 import { example } from "../../terminal/help.ts";
 import type { Output } from "../../terminal/output.ts";
 import { existingClusterId, type MemberAddress, memberId, peerAddresses } from "../../terminal/parse.ts";
+import { takeProfile, wantedProfile } from "./joining-profile.ts";
+import type { Open } from "./served-application.ts";
 
 /** The checked options of `serve`. */
 interface ServeOptions {
@@ -68,45 +72,61 @@ async function serve(options: ServeOptions, output: Output): Promise<void> {
 	// The application needs esbuild, which other commands do without.
 	const { app } = options;
 	const open = app === undefined ? BalsaMember.open : (await import("./served-application.ts")).opener(app, output);
-	const { asked, insisted } = signals();
-	let isAsked = false;
-	void asked.then(() => (isAsked = true));
-	const ended = Promise.withResolvers<void>();
-	let replica: Replica | undefined;
-	// A member that returns in its next incarnation has other slots.
-	const event: Trace["event"] = (...numbers) =>
-		output.out(`${eventText(...numbers, replica?.member?.raft.slots.ids ?? null)}\n`);
+	const ending = signals();
+	const path = flashPath(options.data, options.id);
 	try {
-		const opened = open({
-			id: options.id,
-			peers,
-			data: options.data,
-			...(options.clusterId === undefined ? {} : { clusterId: options.clusterId }),
-			trace: { event },
-			integrityOnly: options.integrityOnly,
-			waitsToReturn: () => !isAsked,
-			failed: ended.reject,
-			warn: (text) => output.error(`balsa: warning: ${text}`),
-		});
-		opened.then((member) => {
-			replica = member.replica;
-			const { bootEpoch, id, incarnation, lastIndex, term } = member.running.journal;
-			output.out(
-				`member ${id}.${incarnation} listens at port ${member.port}: boot ${bootEpoch}, term ${term}, log to ${lastIndex}\n`,
-			);
-			// A leader hands over first; a second signal ends the process at once.
-			void asked
-				.then(() => Promise.race([member.resign(), insisted]))
-				.finally(() => {
-					member.close();
-					ended.resolve();
-				});
-		}, ended.reject);
-		await ended.promise;
+		const profile = await run(open, options, peers, ending, output);
+		if (profile === undefined) return;
+		takeProfile(path, profile);
+		output.out(`${path} now has profile ${profile.name}, as the cluster has\n`);
+		await run(open, options, peers, ending, output);
 	} catch (error) {
 		if (error instanceof Refusal) throw error;
 		throw refused(`STOPPED: ${error instanceof Error ? error.message : String(error)}`);
 	}
+}
+
+/** Runs the member until a signal, or until it wants another profile. @returns that profile */
+async function run(
+	open: Open,
+	options: ServeOptions,
+	peers: readonly Endpoint[],
+	{ asked, insisted }: ReturnType<typeof signals>,
+	output: Output,
+): Promise<Profile | undefined> {
+	let isAsked = false;
+	void asked.then(() => (isAsked = true));
+	const failure = Promise.withResolvers<never>();
+	const wanted = Promise.withResolvers<Profile>();
+	let replica: Replica | undefined;
+	const event: Trace["event"] = (...numbers) => {
+		// A member that returns in its next incarnation has other slots.
+		output.out(`${eventText(...numbers, replica?.member?.raft.slots.ids ?? null)}\n`);
+		const profile = numbers[0] === EVENT_DIFFERS && replica?.member && wantedProfile(replica.member);
+		if (profile) wanted.resolve(profile);
+	};
+	const opened = open({
+		id: options.id,
+		peers,
+		data: options.data,
+		...(options.clusterId === undefined ? {} : { clusterId: options.clusterId }),
+		trace: { event },
+		integrityOnly: options.integrityOnly,
+		waitsToReturn: () => !isAsked,
+		failed: failure.reject,
+		warn: (text) => output.error(`balsa: warning: ${text}`),
+	});
+	const member = await Promise.race([opened, failure.promise]);
+	replica = member.replica;
+	const { bootEpoch, id, incarnation, lastIndex, term } = member.running.journal;
+	output.out(
+		`member ${id}.${incarnation} listens at port ${member.port}: boot ${bootEpoch}, term ${term}, log to ${lastIndex}\n`,
+	);
+	const profile = await Promise.race([asked.then(() => undefined), wanted.promise, failure.promise]);
+	// A leader hands over first; a second signal ends the process at once.
+	if (profile === undefined) await Promise.race([member.resign(), insisted, failure.promise]);
+	member.close();
+	return profile;
 }
 
 export function addServeCommand(balsa: Command, output: Output): void {

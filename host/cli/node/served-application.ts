@@ -26,6 +26,7 @@ const ADVICE = "for other modules, write a program for Node.js that imports bals
 
 type Served = Pick<BalsaMember, "replica" | "running" | "port" | "resign" | "close">;
 type Options = MemberOptions & Required<Pick<MemberOptions, "failed">>;
+export type Open = (options: Options) => Promise<Served>;
 
 /** A crash ends the process, as does a program that ends without a `Cluster`. So does a restart, and there is no setting. */
 function supervisorOf(timers: Timers, print: (line: string) => void, restart: () => void): Supervisor {
@@ -61,12 +62,6 @@ class Application {
 	/** @returns when the program has made its `Cluster`. Its default export may go on forever */
 	start(program: Program): Promise<NodeHost> {
 		this.#locate = program.locate;
-		const locate = (error: unknown) =>
-			error instanceof Error && Reflect.set(error, "stack", program.locate(error.stack ?? ""));
-		process.on("unhandledRejection", (error) => {
-			locate(error);
-			this.#supervisor.onUncaught(error);
-		});
 		return new Promise((resolve, reject) => {
 			const Own = this.#clusterClass(resolve);
 			const modules = provided({
@@ -82,13 +77,22 @@ class Application {
 			const ended = program.run(modules, { __proto__: null, trace, globalThis: Object.create(globalThis) });
 			const refusal = new Refusal("NO_CLUSTER", "the program must call `new Cluster()` before its default export ends");
 			const onEnd = (error: unknown) => {
-				locate(error);
+				this.#locateStack(error);
 				// This does nothing once the `Cluster` is made.
 				reject(error);
 			};
 			ended.then(({ result }) => Promise.resolve(result).then(() => onEnd(refusal), onEnd), onEnd);
 			this.#supervisor.start(() => ended, Own);
 		});
+	}
+
+	onUncaught(error: unknown): void {
+		this.#locateStack(error);
+		this.#supervisor.onUncaught(error);
+	}
+
+	#locateStack(error: unknown): void {
+		if (error instanceof Error) Reflect.set(error, "stack", this.#locate(error.stack ?? ""));
 	}
 
 	close(): void {
@@ -158,12 +162,16 @@ class Application {
 }
 
 /** @returns a function like `BalsaMember.open`. An exception that would restart a board goes to `failed`, after each `onStop` */
-export function opener(file: string, output: Output): (options: Options) => Promise<Served> {
+export function opener(file: string, output: Output): Open {
+	// The program starts a second time if its member takes the cluster's profile.
+	let latest: Application | undefined;
+	process.on("unhandledRejection", (error) => latest?.onUncaught(error));
 	return async (options) => {
 		const program = await (async () => compileProgram(programPath(file), ADVICE))().catch((error) => {
 			throw new Refusal("BAD_PROGRAM", messageOf(error));
 		});
 		const application = new Application(options, output);
+		latest = application;
 		try {
 			const host = await application.start(program);
 			const { port, replica, running } = await host.opened;

@@ -10,6 +10,7 @@ import { Medium } from "../../../core/journal/medium/medium.ts";
 import { SUPERBLOCK_BYTES, Superblock } from "../../../core/journal/superblock.ts";
 import {
 	type Limits,
+	limitsFingerprint,
 	PROFILE_A,
 	PROFILE_F,
 	PROFILE_F_PARTITION_BYTES,
@@ -37,6 +38,12 @@ const A: Profile = Object.freeze({ name: "A", limits: PROFILE_A, partitionBytes:
 /** The journal of profile A on a board that has two firmware slots in 4 MB (partitions-ota-4mb.csv). */
 export const SMALL_PARTITION_BYTES = 448 * 1024;
 export const PROFILES: readonly Profile[] = Object.freeze([M, L, F, A]);
+export const DEFAULT_PROFILE = M;
+
+/** @returns the profile whose store has this `limitsFingerprint`, if there is one */
+export function profileWith(fingerprint: number | undefined): Profile | undefined {
+	return PROFILES.find(({ limits }) => limitsFingerprint(limits) === fingerprint);
+}
 
 /** @param name of one of PROFILES */
 export function profileNamed(name: string): Profile {

@@ -5,7 +5,7 @@
 import assert from "node:assert/strict";
 import { Configuration, ROLE_LEARNER, ROLE_VOTER } from "../../../core/configuration.ts";
 import { OTHER_LIMITS as STATUS_OTHER_LIMITS } from "../../../core/journal/status.ts";
-import { DATAGRAM_BYTES, type Limits, PROFILE_M } from "../../../core/limits.ts";
+import { DATAGRAM_BYTES, type Limits, limitsFingerprint, PROFILE_M } from "../../../core/limits.ts";
 import { COLUMNS_MAX, VOTE_RESPONSE } from "../../../core/raft/data/messages.ts";
 import { LEADER } from "../../../core/raft/data/role.ts";
 import { OTHER_LIMITS, OTHER_MEMBERS } from "../../../core/reasons.ts";
@@ -101,6 +101,18 @@ describe("what all members must share", () => {
 		assert.equal(board.replica?.member?.raft.isBlank, true);
 		assert.equal(refusalOf(board), OTHER_LIMITS);
 		assert.equal(differenceOf(leader, 4), OTHER_LIMITS);
+		assert.equal(board.replica?.member?.hello.clusterLimits, limitsFingerprint(PROFILE_M));
+	});
+
+	it("a node that waits to be added does not take the limits of an odd member for the cluster's", () => {
+		const world = new World({ ...OPTIONS, nodes: 3 });
+		const [, blank, odd] = world.nodes;
+		reformat(blank, joiningConfiguration(identityOf(blank)));
+		reformat(odd, world.configuration(), OTHER);
+		for (const node of [blank, odd]) world.boot(node);
+		world.run(10_000);
+		const { hello, raft } = blank.replica?.member ?? assert.fail();
+		assert.deepEqual([raft.refusal.differenceOf(odd.id), hello.clusterLimits], [OTHER_LIMITS, 0]);
 	});
 
 	it("a node that was formatted with other members stands back as soon as it hears from them", () => {
