@@ -50,6 +50,7 @@ interface Work {
 	readonly options?: { readonly keepOnError?: boolean };
 	readonly startedMs?: number;
 	readonly isOpen?: boolean;
+	readonly place?: { readonly hasKey: boolean };
 	readonly failure?: Failure;
 	readonly stall?: Failure;
 	readonly fitness?: { readonly stall?: Failure; readonly faults?: readonly Fault[] };
@@ -110,6 +111,16 @@ function addHead(report: number[], job: Work, kind: number, nowMs: number, failu
 	report.push(key && key !== name ? spelledLease(key) : 0, startedMs ? 1 + nowMs - startedMs : 0);
 	report.push(kind, failure ? nowMs - failure.atMs : 0, name?.length ?? 0);
 	for (let at = 0; name && at < name.length; at++) report.push(name[at]);
+}
+
+/** @returns how many open jobs have no key in their queues. It allocates nothing */
+export function absentJobs(activities: readonly object[]): number {
+	let count = 0;
+	for (let at = 0; at < activities.length; at++) {
+		const job = activities[at] as Work;
+		if (job.place?.hasKey === false && job.isOpen) count++;
+	}
+	return count;
 }
 
 /** Lets the jobs and outputs start that an image on trial has held back. */

@@ -244,9 +244,13 @@ export class Overview implements Site {
 		const program = this.change(key, value, pass.salt);
 		if (this.entities[key]["type"] === "button") this.admitPress(Number(seen));
 		while (this.write !== undefined && this.write.reason === undefined) yield;
-		const write = new PageRequest(runtime, Math.min(this.leftMs(seen), WRITE_MS), (client, call) =>
-			client.write(call, TRANSACTION, 0, program, 0, program.length, program, 0, 0),
-		);
+		const write = new PageRequest(runtime, Math.min(this.leftMs(seen), WRITE_MS), (client, call) => {
+			// The program's own writes share this client.
+			client.writesForPerson = true;
+			const reason = client.write(call, TRANSACTION, 0, program, 0, program.length, program, 0, 0);
+			client.writesForPerson = false;
+			return reason;
+		});
 		this.write = write;
 		// Reply only once this board's copy has the write, so that the page's next refresh shows the new value.
 		while (write.reason === undefined || (write.reason === DONE && runtime.side.isBehind(write.revision))) yield;

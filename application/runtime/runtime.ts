@@ -6,7 +6,7 @@ import { Calls } from "../access/call-queue.ts";
 import type { Host } from "../access/host.ts";
 import type { Side } from "../access/side.ts";
 import type { View } from "../access/view.ts";
-import { jobReport, workReport } from "../member/job-report.ts";
+import { absentJobs, jobReport, workReport } from "../member/job-report.ts";
 import type { Link } from "../member/link.ts";
 import { MemberSide } from "../member/side.ts";
 import { RemoteSide } from "../remote/side.ts";
@@ -139,6 +139,10 @@ export class Runtime {
 		// slow to look up a missing property.
 		for (let at = activities.length - 1; at >= 0; at--) if (activities[at].holdsJob) return true;
 		return false;
+	}
+
+	get absentJobs(): number {
+		return absentJobs(this.activities);
 	}
 
 	/** @returns the state of this board's jobs, as the answer to the request RECORD_JOBS */

@@ -7,8 +7,8 @@
 import { assert } from "../assert.ts";
 import { CLOSE, REGISTER, WINDOW } from "../command.ts";
 import { BUSY, DONE, UNREACHABLE } from "../reasons.ts";
-import { type ClientMessage, OPERATION_REGISTER, OPERATION_WRITE } from "../wire/client-messages.ts";
-import { Call, DUE, FREE, HELD, QUEUED, RESTING } from "./call.ts";
+import { type ClientMessage, OPERATION_REGISTER, OPERATION_WRITE, WRITE_BY_PERSON } from "../wire/client-messages.ts";
+import { BY_PERSON, Call, DUE, FREE, HELD, QUEUED, RESTING } from "./call.ts";
 import type { Endpoints } from "./endpoints.ts";
 import { Leader } from "./leader.ts";
 import { type ClientLimits, COMMAND_OVERHEAD_BYTES } from "./limits.ts";
@@ -190,7 +190,7 @@ export class Attempts {
 	/** Sends the call's command in the open session to the member at `memberIndex`. */
 	beginCommand(call: Call, memberIndex: number): void {
 		call.operation = OPERATION_WRITE;
-		call.limit = 0;
+		call.limit = (call.flags & BY_PERSON) === 0 ? 0 : WRITE_BY_PERSON;
 		call.session = this.session.offer || this.session.id;
 		call.sequence = this.session.nextSequence();
 		this.begin(call, memberIndex);

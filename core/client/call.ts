@@ -46,6 +46,8 @@ export const HELD = 6;
  * once there is room. So the call now sends a fence: a command without effect, which uses up the write's sequence number.
  */
 export const FENCED = 1 << 24;
+/** In the flags of a write that a person has asked for (`Client.writesForPerson`). */
+export const BY_PERSON = 1 << 25;
 
 export class Call {
 	phase = FREE;
@@ -77,7 +79,7 @@ export class Call {
 	/**
 	 * The flags of a read (core/range-flags.ts) or of a watch (core/watch-flags.ts). For a write or a change of the
 	 * members, one bit for each member index: the members that may have accepted an earlier attempt. A write may also have
-	 * FENCED.
+	 * FENCED and BY_PERSON.
 	 */
 	flags = 0;
 

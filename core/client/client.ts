@@ -24,7 +24,7 @@ import {
 	OPERATION_WRITE,
 } from "../wire/client-messages.ts";
 import { Attempts } from "./attempts.ts";
-import { ANSWERED, type Call, DUE, FREE, RESTING, WAITING } from "./call.ts";
+import { ANSWERED, BY_PERSON, type Call, DUE, FREE, RESTING, WAITING } from "./call.ts";
 import { Datagrams } from "./datagrams.ts";
 import { Endpoints, NO_ENDPOINT } from "./endpoints.ts";
 import type { Leader } from "./leader.ts";
@@ -42,6 +42,11 @@ export class Client {
 	readonly members: Endpoints;
 	/** How long a call may take, with all its retries, in milliseconds. A change applies only to later calls. */
 	timeoutMs = TIMEOUT_MS;
+	/**
+	 * True if later writes may take the store's spare room, so that a person can switch a pump off in a full store.
+	 * @internal
+	 */
+	writesForPerson = false;
 
 	/** The datagram that `nextDatagram` has prepared, in `datagram[0, datagramLength)`. */
 	readonly datagram: Uint8Array;
@@ -281,6 +286,7 @@ export class Client {
 		if (!record.load(key, keyOffset, keyLength, value, valueOffset, valueLength)) return REQUEST_TOO_LARGE;
 		record.take(call, OPERATION_WRITE, command, this.attempts.nowMs + this.timeoutMs);
 		record.expected = number;
+		if (this.writesForPerson) record.flags = BY_PERSON;
 		this.attempts.queue(record);
 		return DONE;
 	}

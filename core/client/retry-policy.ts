@@ -54,7 +54,7 @@ import {
 } from "../wire/client-messages.ts";
 import { CLIENT_ID } from "../wire/frame.ts";
 import type { Attempts } from "./attempts.ts";
-import { type Call, DUE, FENCED, RESTING, WAITING } from "./call.ts";
+import { BY_PERSON, type Call, DUE, FENCED, RESTING, WAITING } from "./call.ts";
 import type { Datagrams } from "./datagrams.ts";
 import { type Endpoints, NO_ENDPOINT } from "./endpoints.ts";
 import { endReason } from "./paths.ts";
@@ -338,7 +338,7 @@ function outcome(attempts: Attempts, call: Call, reason: number, memberIndex: nu
 		// A leader vouches only for the attempts that it got, because it may have been deposed. Earlier releases never do.
 		if (call.more) call.flags &= ~(1 << memberIndex);
 		call.more = false;
-		return call.flags === 0 ? reason : OUTCOME_UNKNOWN;
+		return (call.flags & ~BY_PERSON) === 0 ? reason : OUTCOME_UNKNOWN;
 	}
 	// The store no longer has the reply to this write, because the session has lost its window of replies.
 	if (reason === SEQUENCE_STALE) return OUTCOME_UNKNOWN;

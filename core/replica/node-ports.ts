@@ -30,6 +30,8 @@ export interface NodePorts {
 	 */
 	readonly jobs?: {
 		readonly holdsJob: boolean;
+		/** How many open jobs have no key in their queues now. A leader keeps room for their return. */
+		readonly absentJobs?: number;
 		jobReport?(): readonly number[];
 		workReport?(skip: number): readonly number[];
 		problemReport?(): Uint8Array | undefined;

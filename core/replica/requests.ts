@@ -141,7 +141,10 @@ export class Requests {
 		this.store = machine instanceof Store ? machine : null;
 		this.registrations = machine instanceof Store ? new Registrations(raft, machine, this) : null;
 		if (this.store === null) this.filter = new CommandFilter(raft, machine, this);
-		if (this.store !== null && ports.jobs) this.store.keys.hasSpare = true;
+		else if (ports.jobs) {
+			this.store.keys.hasSpare = true;
+			this.store.keys.ports = ports;
+		}
 	}
 
 	/** Handles the request that the responder has decoded. Status requests were answered earlier and do not get here. */
@@ -176,7 +179,7 @@ export class Requests {
 		if (reason === DONE && answers.admission !== null) reason = answers.admission.screen(bytes);
 		if (reason === DONE && store !== null) reason = screenHolders(this, this.raft, store, bytes);
 		if (reason === DONE && store !== null && (store.keys.hasSpare || store.keys.vacated)) {
-			reason = screenRoom(this, this.raft, store, bytes, length);
+			reason = screenRoom(this, this.raft, store, bytes, answers.request);
 			if (reason === NO_SPACE && isAnsweredBySession(store, answers, bytes)) reason = DONE;
 		}
 		if (reason !== DONE) this.refuseCommand(bytes, reason);

@@ -1,7 +1,7 @@
 /**
  * The room that is kept free for the waiters of jobs and locks (core/client/keys.ts). It has two parts:
  *
- *   | keys and values | free | spare: for jobs that begin later | vacated: by waiters that may return |
+ *   | keys and values | free | spare: for later jobs, and for people | vacated: by waiters that may return |
  *
  * Each node counts by itself, and no result of a command depends on it. The leader keeps other writes out of this room
  * before they enter the log (core/replica/kv/room.ts).
@@ -26,27 +26,51 @@ export function isWaiterKey(bytes: Uint8Array, key: number, keyLength: number, l
 	return id === lease && (bytes[first - 1] === LETTER_W || bytes[first - 1] === LETTER_R);
 }
 
+function isWaiterPair(lease: number, bytes: Uint8Array, pair: number): boolean {
+	const keyLength = keyBytes(bytes, pair);
+	return isWaiterKey(bytes, pair + stringHeaderBytes(keyLength), keyLength, lease);
+}
+
 /**
  * Counts the pair `bytes[pair, +length)` if it is a waiter's.
  * @param change 1 if it has left the store, and -1 if it has entered
  */
 export function vacate(keys: Keys, change: number, lease: number, bytes: Uint8Array, pair: number, length: number) {
-	const before = keys.vacated;
-	const keyLength = keyBytes(bytes, pair);
-	if (before + change < 0 || !isWaiterKey(bytes, pair + stringHeaderBytes(keyLength), keyLength, lease)) return;
-	keys.vacated = before + change;
-	if (change > 0 && (before === 0 || length > keys.waiterBytes)) keys.waiterBytes = length;
+	if (lease === 0 || !isWaiterPair(lease, bytes, pair)) return;
+	if (change > 0 && (keys.vacated === 0 || length > keys.waiterBytes)) keys.waiterBytes = length;
+	keys.vacated = Math.max(keys.vacated + change, 0);
+	keys.waiters = Math.max(keys.waiters - change, 0);
+}
+
+/** Notes a pair that has found no room. If it is a waiter's, it gets the next room that is freed. */
+export function turnAway(keys: Keys, lease: number, bytes: Uint8Array, pair: number, length: number): void {
+	if (keys.vacated > 0 || !isWaiterPair(lease, bytes, pair)) return;
+	keys.vacated = 1;
+	keys.waiterBytes = length;
 }
 
 /**
+ * Estimates how many of the departed waiters may return, because the store cannot tell a closed job from an interrupted
+ * one. Each waiter that is still there may have a rival that has lost its power. A job that this node's program has
+ * withdrawn, as after a fault, may be withdrawn on all members. Without a program, some room stays for locks.
+ */
+export function returningWaiters({ countMax, hasSpare, ports, vacated, waiters }: Keys, members: number): number {
+	if (vacated <= waiters) return vacated;
+	const expected = waiters + members * (ports?.jobs?.absentJobs ?? 0);
+	return Math.min(vacated, hasSpare ? expected : Math.max(expected, spareKeys(countMax)));
+}
+
+/**
+ * @param returning the result of `returningWaiters`
  * @param usesSpare true for a write that may take the spare room
  * @returns how many keys a write may add; negative if the headroom is not free
  */
-export function freeKeys({ count, countMax, hasSpare, vacated }: Keys, usesSpare = false): number {
-	return countMax - count - vacated - (hasSpare && !usesSpare ? spareKeys(countMax) : 0);
+export function freeKeys({ count, countMax, hasSpare }: Keys, returning: number, usesSpare = false): number {
+	return countMax - count - returning - (hasSpare && !usesSpare ? spareKeys(countMax) : 0);
 }
 
 /** As `freeKeys`, for the bytes of keys and values. */
-export function freeBytes({ capacity, hasSpare, used, vacated, waiterBytes }: Keys, usesSpare = false): number {
-	return capacity - used - vacated * waiterBytes - (hasSpare && !usesSpare ? spareBytes(capacity) : 0);
+export function freeBytes(keys: Keys, returning: number, usesSpare = false): number {
+	const { capacity, hasSpare, used, waiterBytes } = keys;
+	return capacity - used - returning * waiterBytes - (hasSpare && !usesSpare ? spareBytes(capacity) : 0);
 }

@@ -68,6 +68,10 @@ export class Keys {
 	// The fields of headroom.ts are not replicated state.
 	/** True if a program runs beside this node. To save RAM, other nodes lack the field. */
 	declare hasSpare?: true;
+	/** Only beside a program: the node's ports, which tell of its jobs (core/replica/node-ports.ts). */
+	declare ports?: { readonly jobs?: { readonly absentJobs?: number } };
+	/** How many waiters the store has. With the keys on flash, those of a loaded snapshot are missing. */
+	waiters = 0;
 	/** How many waiters have left the store, and were not replaced by others. */
 	vacated = 0;
 	/** The longest of their pairs. */
@@ -104,6 +108,7 @@ export class Keys {
 		this.liveSlots = 0;
 		this.size = 0;
 		this.used = 0;
+		this.waiters = 0;
 		this.vacated = 0;
 		for (let slot = 0; slot < this.sorted.length; slot++) this.sorted[slot] = slot;
 		this.pairLengths.fill(0);

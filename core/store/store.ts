@@ -70,7 +70,7 @@ import { Arena } from "./arena.ts";
 import { Contents } from "./contents.ts";
 import type { Engine } from "./engine.ts";
 import { Growth } from "./growth.ts";
-import { vacate } from "./headroom.ts";
+import { turnAway } from "./headroom.ts";
 import type { Found } from "./history.ts";
 import { NO_LEASE, recordsLease } from "./leases.ts";
 import { LongCommand } from "./long-command.ts";
@@ -311,8 +311,7 @@ export class Store extends Contents implements StateMachine {
 		if (key === null ? !keys.admits(length) : keys.used - key.pairLength + length > keys.capacity) {
 			// Mark: a put finds no space
 			reply.reason = NO_SPACE;
-			// A waiter that is turned away gets the next room that is freed.
-			if (!keys.vacated) vacate(keys, 1, keys.leaseIds[lease], bytes, pair, length);
+			turnAway(keys, keys.leaseIds[lease], bytes, pair, length);
 		} else this.engine.put(this.advance(reply), lease, bytes, pair, length, reply);
 	}
 

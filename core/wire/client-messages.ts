@@ -104,6 +104,8 @@ export const OPERATION_REGISTER = 1;
  * integer (core/client/commands.ts).
  */
 export const OPERATION_WRITE = 2;
+/** The limit of a write to the store that a person has asked for. It may take the spare room (core/store/headroom.ts). */
+export const WRITE_BY_PERSON = 1;
 /** The most commands of one's own that a client has under way at once. */
 export const LANES = 8;
 /** READ_REQUEST: linearizable read of one key, the first string, from the leader. */

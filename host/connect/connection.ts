@@ -73,6 +73,7 @@ async function withTarget<Result>(
 	task: (client: BalsaClient, target: Target) => Promise<Result>,
 ): Promise<Result> {
 	const client = await BalsaClient.open({ ...target, timeoutMs: options.timeout });
+	client.connection.writeForPerson();
 	try {
 		return await task(client, target);
 	} finally {

@@ -4,7 +4,7 @@ import type { Raft } from "../../raft/raft.ts";
 import { COUNT_ONLY } from "../../range-flags.ts";
 import { COMPACTED, DONE, KEY_NOT_FOUND } from "../../reasons.ts";
 import { pairBytes } from "../../store/capacity.ts";
-import { freeBytes, freeKeys } from "../../store/headroom.ts";
+import { freeBytes, freeKeys, returningWaiters } from "../../store/headroom.ts";
 import type { Store } from "../../store/store.ts";
 import { isUserKey, WITHOUT_USERS } from "../../user-keys.ts";
 import {
@@ -69,7 +69,8 @@ export class Reads extends Queries {
 
 	override get isFull(): boolean {
 		const { keys, limits } = this.store;
-		return freeKeys(keys) < 1 || freeBytes(keys) < pairBytes(limits.keyBytes, limits.valueBytes);
+		const returning = returningWaiters(keys, this.raft.configuration.count);
+		return freeKeys(keys, returning) < 1 || freeBytes(keys, returning) < pairBytes(limits.keyBytes, limits.valueBytes);
 	}
 
 	override describe(fields: Float64Array): void {

@@ -21,10 +21,11 @@ import { TRANSACTION_PUT } from "../../program.ts";
 import type { Raft } from "../../raft/raft.ts";
 import { BUSY, DONE, NO_SPACE } from "../../reasons.ts";
 import { pairBytes } from "../../store/capacity.ts";
-import { freeBytes, freeKeys, isWaiterKey } from "../../store/headroom.ts";
+import { freeBytes, freeKeys, isWaiterKey, returningWaiters } from "../../store/headroom.ts";
 import { NO_LEASE } from "../../store/leases.ts";
 import type { Store } from "../../store/store.ts";
 import { KEY, KIND, LEASE_ID, SECOND } from "../../store/transaction.ts";
+import { type ClientMessage, REQUEST_LIMIT, WRITE_BY_PERSON } from "../../wire/client-messages.ts";
 
 /** The end of the key with which a board claims an item of a queue (core/client/keys.ts). */
 const CLAIM = "/taken";
@@ -38,10 +39,16 @@ interface Backlog {
 }
 
 /**
- * @param bytes hold a command of `length` bytes, which the store has just checked
+ * @param bytes hold the request's command, which the store has just checked
  * @returns DONE if the command may enter the log; BUSY if earlier entries must be applied first; or NO_SPACE
  */
-export function screenRoom(backlog: Backlog, raft: Raft, store: Store, bytes: Uint8Array, length: number): number {
+export function screenRoom(
+	backlog: Backlog,
+	raft: Raft,
+	store: Store,
+	bytes: Uint8Array,
+	request: ClientMessage,
+): number {
 	const { keys, limits, reader, transaction } = store;
 	const operation = reader.row[0];
 	if (!has(operation, ADDS) || operation === GRANT) return DONE;
@@ -51,10 +58,12 @@ export function screenRoom(backlog: Backlog, raft: Raft, store: Store, bytes: Ui
 	const putsMax = entries === 0 ? 1 : backlog.putsMax;
 	const puts = operation === TRANSACTION ? transaction.operations : 1;
 	backlog.putsMax = Math.max(puts, putsMax);
-	const usesSpare = operation === TRANSACTION && comparesClaim(store, bytes);
-	const keysLeft = freeKeys(keys, usesSpare) - entries * (isInherited ? limits.operations : putsMax);
-	const bytesLeft = freeBytes(keys, usesSpare) - backlogBytes(raft);
-	if (puts <= keysLeft && length <= bytesLeft) return DONE;
+	const usesSpare =
+		request.fields[REQUEST_LIMIT] === WRITE_BY_PERSON || (operation === TRANSACTION && comparesClaim(store, bytes));
+	const returning = returningWaiters(keys, raft.configuration.count);
+	const keysLeft = freeKeys(keys, returning, usesSpare) - entries * (isInherited ? limits.operations : putsMax);
+	const bytesLeft = freeBytes(keys, returning, usesSpare) - backlogBytes(raft);
+	if (puts <= keysLeft && request.length <= bytesLeft) return DONE;
 
 	// That transaction may have been refused after this screen, and then its entry never comes.
 	const isExchanging = appliedIndex < Math.min(backlog.exchangeIndex, log.lastIndex);

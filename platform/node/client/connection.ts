@@ -190,6 +190,11 @@ export class Connection {
 		return Math.floor(ms - this.#clock.sleptMs());
 	}
 
+	/** Lets all later writes take the store's spare room. */
+	writeForPerson(): void {
+		this.#client.writesForPerson = true;
+	}
+
 	get isOpen(): boolean {
 		return this.#isOpen;
 	}

@@ -75,7 +75,7 @@ describe("a write that the leader refuses to keep room for jobs", () => {
 		const begin = (verb: Verb) => guest.call(verb, ({ reason }) => void reasons.push(reason));
 		begin(put("valve", "first"));
 		world.run(world.nowMs + 100);
-		store.keys.vacated = store.keys.countMax - store.keys.count;
+		store.keys.vacated = store.keys.waiters = store.keys.countMax - store.keys.count;
 		const copies: Uint8Array[] = [];
 		const isWrite = (bytes: Uint8Array) => Buffer.from(bytes).includes("a late value");
 		const arriveWithRoom = () => {

@@ -113,6 +113,42 @@ describe("the room for jobs in a full store", () => {
 		}
 	});
 
+	for (const value of ["", "x".repeat(70)])
+		it(`is freed for values of ${value.length} bytes once the jobs are closed`, async () => {
+			const site = await start();
+			const putAll = () => site.run(1, ({ cluster }) => repeat((at) => cluster.put(`key${at}`, value)));
+			const before = await putAll();
+			await site.run(1, async ({ cluster }) => {
+				for (let at = before - 80; at < before; at++) await cluster.delete(`key${at}`);
+			});
+			const jobs = await lead(
+				site,
+				Array.from({ length: 24 }, (_, at) => `job${at}`),
+			);
+			await site.boards.until(() => running(site).length === 24);
+			for (const [id, own] of jobs) await site.run(id, () => own.map((job) => job.close()));
+			await site.boards.advance(15_000);
+			assert.equal(await putAll(), before);
+		});
+
+	it("outlasts the power cut of a board whose jobs the leader does not have", async () => {
+		const site = await start();
+		const names = Array.from({ length: 20 }, (_, at) => `valve${at}`);
+		const followers = site.boards.all.filter(({ member }) => member?.raft.leader !== member?.raft.self);
+		const main = ({ cluster }: Kit) => names.map((name) => cluster.lead(name, { onStart() {}, onStop() {} }));
+		for (const { id } of followers) {
+			site.mains.set(id, main);
+			await site.run(id, main);
+		}
+		await fill(site, "a");
+		followers[0].cutPower();
+		await site.boards.advance(20_000);
+		await fill(site, "b");
+		assert.equal(followers[1].member?.store.keys.count, 125 - names.length);
+		followers[0].powerOn();
+		await site.boards.until(() => followers[1].member?.store.keys.count === 125, 60_000);
+	});
+
 	it("leaves the writes alone that need no more room", async () => {
 		const site = await start();
 		await fill(site, "a");

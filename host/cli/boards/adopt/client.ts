@@ -51,6 +51,7 @@ export async function adoptClient(arrival: NewClient): Promise<BoardState> {
 	if (secret.user)
 		throw refused("NO_KEY: keys of clients are made with the cluster's key; give its file with --secret-file");
 	const client = await BalsaClient.open({ ...target, key: secret, timeoutMs });
+	client.connection.writeForPerson();
 	const line = new BoardLine(port, arrival);
 	try {
 		report("asking the board for its state, and the cluster for its clients");

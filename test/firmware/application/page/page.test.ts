@@ -153,11 +153,24 @@ describe("the page of simulated boards", () => {
 		assert.equal((await ask(read)).status, 200);
 	});
 
-	it("says that a full store has not taken a change", async () => {
-		await start();
+	async function fill(): Promise<void> {
 		await assert.rejects(async () => {
 			for (let count = 0; ; count++) await put(`filler/${count}`, "x");
 		}, /NO_SPACE/);
+	}
+
+	it("takes a change into the spare room of a full store, which the program still cannot use", async () => {
+		await start();
+		await fill();
+		assert.equal(await control("pump/speed", "50"), "200 ");
+		assert.equal(one.cluster.get("pump/speed"), "50");
+		await assert.rejects(put("more", "x"), /NO_SPACE/);
+	});
+
+	it("says that a store without spare room has not taken a change", async () => {
+		await start();
+		for (const { member } of boards.all) delete member?.store.keys.hasSpare;
+		await fill();
 		assert.match(await control("pump/speed", "50"), /^409 NO_SPACE/);
 	});
 
