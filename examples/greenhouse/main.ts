@@ -25,11 +25,8 @@ export default function main(): void {
 	const fan = new PWM({ pin: 5, hz: 25_000, resolution: 8 });
 	const cluster = new Cluster();
 	const clock = timeOfDay(cluster, { zone: ZONE });
-	let isMine = false;
-	cluster.lead("greenhouse", { onStart: () => cool(true), onStop: () => cool(false) });
+	const cooling = cluster.lead("greenhouse", { onStart: cool, onStop: cool });
 	const watering = cluster.lead("watering");
-	// The valve closes even if the program hangs or its timer ends. The fan's PWM would keep its level, which does no harm.
-	const valve = watering.output(4, { watchdogMs: 10_000 });
 	const isBlind = delay(cluster, { onMs: 5000 });
 	const isProbeBroken = delay(cluster, { onMs: 5000, offMs: 5000 });
 	const isDry = delay(cluster, { onMs: 10_000, offMs: 60_000 });
@@ -47,27 +44,25 @@ export default function main(): void {
 		}
 	}
 
-	function cool(holdsJob: boolean): void {
-		isMine = holdsJob;
+	function cool(): void {
 		const share = readShare();
 		const hasNoSensor = isBlind(Number.isNaN(share));
 		// Too much air does less harm than too little, so a dead sensor raises an alarm, and sets no fault that stops the fan.
 		alarm(cluster, "thermometer", hasNoSensor ? "does not answer" : undefined);
 		if (hasNoSensor) fanShare = 1;
 		else if (!Number.isNaN(share)) fanShare = share;
-		fan.write(isMine ? Math.round(255 * fanShare) : 0);
+		fan.write(cooling.isRunning ? Math.round(255 * fanShare) : 0);
 	}
 
-	function water(): void {
+	function needsWater(): boolean {
 		const reading = soil.read();
 		watering.setFault(
 			isProbeBroken(reading < PROBE_MIN || reading > PROBE_MAX) ? "the soil probe is broken" : undefined,
 		);
-		valve.write(isDry(reading > DRY) && isWateringTime(clock.now()));
+		return isDry(reading > DRY) && isWateringTime(clock.now());
 	}
 
-	Timer.repeat(() => {
-		cool(isMine);
-		water();
-	}, 1000);
+	Timer.repeat(cool, 1000);
+	// The valve closes even if the program hangs. The fan's PWM would keep its level, which does no harm.
+	watering.output(4).follow(needsWater);
 }

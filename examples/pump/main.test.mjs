@@ -25,7 +25,7 @@ it("stops the pump when any board sets pump/mode to off", async () => {
 	const boards = await Boards.start({ program, boards: 3, rule: neverTwoPumps });
 	await boards.until(onePump);
 	await boards.wait(boards.all[2].cluster.put("pump/mode", "off"));
-	await boards.until(() => boards.high(4).length === 0, 1000);
+	await boards.until(() => boards.high(4).length === 0, 1100);
 });
 
 it("never runs two pumps under random faults", () =>

@@ -8,7 +8,6 @@ import entities from "entities";
 import Timer from "timer";
 
 const BOARDS_WITH_PUMP = Object.freeze([1, 2]);
-const OUTPUT = Object.freeze({ restMs: 5000, watchdogMs: 5000 });
 /** A pump that has not lowered the water in this time gives way to the other, and is tried again after it. */
 const TURN_SECONDS = 60;
 /** The board that has pumped last asks so much later, so the other one is first. */
@@ -42,9 +41,13 @@ export default function main() {
 	let pump;
 	let misses = 0;
 	let failures = 0;
-	cluster.watch("sump/last", (_, id) => {
+	let last;
+	function onPumped(_, id) {
+		last = id;
 		if (id !== me && ++misses >= MISSES_MAX) alarm(cluster, myFloat, "stays down while the other pump works", OF_SITE);
-	});
+	}
+	// A watch that begins without a copy of the store would restart the board later, perhaps while it pumps.
+	cluster.ready().then(() => cluster.watch("sump/last", onPumped));
 
 	Timer.repeat(() => {
 		const isWet = debounceWet(float.read() === 0);
@@ -63,20 +66,21 @@ export default function main() {
 		if (isJudged && !isWet) {
 			failures = 0;
 			alarm(cluster, myPump, undefined, OF_SITE);
-			cluster.put("sump/last", me).catch(() => {});
+			// Nobody awaits this call, so an outage or a full store is no crash.
+			cluster.put("sump/last", me);
 		}
 
 		// The pumps take turns by `close`. A fault at the job would also stop the last pump.
 		const isWanted = isWet && settings.get("sump/mode") !== "off";
-		const mayAsk = hasWaited(isWanted) || cluster.get("sump/last") !== me;
+		const mayAsk = hasWaited(isWanted) || last !== me;
 		if (job && (!isWanted || hasFailed)) {
 			job.close();
 			job = pump = undefined;
 		} else if (!job && isWanted && mayAsk) {
 			// A flooded cellar is worse than two pumps at once.
 			job = cluster.lead("sump", { allowManyHoldersAfterMs: 15_000 });
-			pump = job.output(4, { ...OUTPUT, record });
+			pump = job.output(4, { restMs: 5000, record });
+			pump.write(1);
 		}
-		pump?.write(1);
 	}, 1000);
 }
