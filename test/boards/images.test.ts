@@ -36,6 +36,7 @@ const FLAWS = {
 	buffer: "Clock.set(() => { const held = new ArrayBuffer(8000); Clock.set(() => held, 5); }, 20_300);",
 	readings: "new Float32Array(86_400);",
 	failure: "return new Cluster().ready().then(() => sensor.read());",
+	hang: "return new Promise(() => {});",
 };
 
 describe("the image for a chip", () => {
@@ -112,9 +113,14 @@ describe("the image for a chip", () => {
 		assert.match(`${status} ${stderr}`, /^1 .*OUT_OF_MEMORY: .*main\.js:\d/s);
 	});
 
-	it("of a pump whose main has failed gets no figure, although the board goes on", () => {
+	it("of a pump whose main has failed gets no figure", () => {
 		const { status, stderr } = memory(pumpWith("failure"));
 		assert.match(`${status} ${stderr}`, /^1 .*CRASHED: .*ReferenceError: .*sensor/s);
+	});
+
+	it("of a pump that never makes its Cluster gets no figure, although its member runs", () => {
+		const { status, stderr } = memory(pumpWith("hang"));
+		assert.match(`${status} ${stderr}`, /^1 .*CRASHED: .*has not called new Cluster\(\)/s);
 	});
 
 	it("is refused if its pools are larger than its chip's RAM", () => {

@@ -22,6 +22,7 @@ import { fromArrayBuffer, fromString } from "../../../platform/simulated/modules
 import { SimulatedTimeServer } from "../../../platform/simulated/time-server.ts";
 import type { Timers } from "../../../platform/simulated/timers.ts";
 import type { Connections } from "../../../platform/simulated/wiring.ts";
+import { COPY_MS } from "../../application/postponed.ts";
 import type { Supervisor } from "../../application/supervisor.ts";
 import type { AbortHook } from "../../board/abort.ts";
 import type { ServingMember } from "./member.ts";
@@ -52,6 +53,8 @@ function fail(reason: string): void {
 
 class Run {
 	member: ServingMember | undefined;
+	/** The periods count from here, because a member runs ahead of its program for a while. */
+	startMs = 0;
 	readonly timeServer = new SimulatedTimeServer({ dateMs: () => wiring.platform.dateMs() });
 	private revision = 0;
 	private ballast: object | undefined;
@@ -95,12 +98,13 @@ class Run {
 		const failure = globals().balsaSupervisor?.failure;
 		if (failure !== undefined) fail(failure.error);
 		this.sample();
-		print(`chip: period ${wiring.clock.nowMs} ${this.leastOfSlots} ${this.leastOfChunks} ${this.most}`);
+		print(`chip: period ${wiring.clock.nowMs - this.startMs} ${this.leastOfSlots} ${this.leastOfChunks} ${this.most}`);
 		this.most = this.peakSamples = 0;
 	}
 
 	end(): void {
-		if (globals().balsaSupervisor && !globals().balsa) fail("the program has never called new Cluster()");
+		const { balsa, balsaSupervisor } = globals();
+		if (balsaSupervisor && (!balsa || balsaSupervisor.isAhead)) fail("the program has not called new Cluster()");
 		if (this.member !== undefined) print(`chip: writes ${this.member.revision - this.revision}`);
 		print("chip: end");
 		exit(0);
@@ -188,11 +192,12 @@ export function boot(first: string, connect?: (board: Connections) => void, Memb
 	const { clock, platform } = wiring;
 	import(first).then((module) => platform.timers.set(() => module.default?.()));
 	for (let period = 1, sampleMs = 0, inputMs = INPUT_MS; period <= plan.periods; period++) {
-		for (const endMs = (60_000 * plan.minutes * period) / plan.periods; clock.nowMs < endMs;) {
+		for (const endMs = (60_000 * plan.minutes * period) / plan.periods; clock.nowMs < run.startMs + endMs;) {
+			if (clock.nowMs < COPY_MS && globals().balsaSupervisor?.isAhead) run.startMs = clock.nowMs;
 			runJobs(onUnhandled);
 			platform.timers.fire();
 			run.member?.turn();
-			if (clock.nowMs >= inputMs) {
+			if (clock.nowMs >= run.startMs + inputMs) {
 				inputMs += INPUT_MS;
 				wiring.changeInputs();
 			}

@@ -14,12 +14,13 @@ function changes(from: Partial<Creation>, to: Creation): object {
 
 /** @returns the path of the new manifest, or of the project's own if that lacks nothing @throws as `poolsOf` */
 export function writeCompleted(folder: string, needs: Needs, chip?: string): string {
-	const { additions, manifest, parts, profile } = needs;
+	const { additions, isPlain, manifest, parts, profile } = needs;
 	const creation = profile === undefined ? {} : changes(creationIn(parts), poolsOf(needs, profile, chip));
-	if (additions.length === 0 && Object.keys(creation).length === 0) return manifest;
+	const config = isPlain ? { plainProgram: "1" } : undefined;
+	if (!config && additions.length === 0 && Object.keys(creation).length === 0) return manifest;
 	const path = join(folder, "manifest.json");
 	mkdirSync(folder, { recursive: true });
 	// A later manifest counts more, so the project's `config` wins over that of the SDK's modules.
-	writeFileSync(path, JSON.stringify({ include: [...additions, manifest], creation }, null, "\t"));
+	writeFileSync(path, JSON.stringify({ include: [...additions, manifest], creation, config }, null, "\t"));
 	return path;
 }

@@ -8,7 +8,7 @@ import { driversOf } from "../drivers.ts";
 import { chipOf } from "../moddable/chips.ts";
 import { EXTRAS, type Extra } from "../moddable/extras.ts";
 import { type Part, PROFILE_MANIFESTS, type Profile } from "../moddable/manifest.ts";
-import { IO_GLOBAL, usesOf } from "./uses.ts";
+import { IO_GLOBAL, NOT_PLAIN, usesOf } from "./uses.ts";
 
 const IO = "manifest-io.json";
 /** What that manifest brings. Every image has `Digital`. */
@@ -31,10 +31,15 @@ export interface Needs {
 	readonly extras: readonly Extra[];
 	/** The paths of Balsa's manifests that the build must add. */
 	readonly additions: readonly string[];
+	/** True for a member whose whole program passes `isPlainProgram`. */
+	readonly isPlain: boolean;
 }
 
 export const includes = (parts: readonly Part[], name: string): boolean =>
 	parts.some(({ path }) => basename(path) === name);
+
+/** Only mcconfig can read the modules of such an include. */
+const includesGit = ({ include }: Part): boolean => [include].flat().some((each) => typeof each === "object");
 
 /**
  * @param manifest the path of the project's manifest, which need not exist
@@ -56,7 +61,9 @@ export function needsOf(manifest: string, target?: string, main?: string): Needs
 	// They come from the same copy of Balsa as the profile. A project with only the library chooses its own.
 	const base = profile && parts.find((part) => includes([part], PROFILE_MANIFESTS[profile]));
 	const additions = wanted.flatMap((name) => (base && !includes(parts, name) ? `${dirname(base.path)}/${name}` : []));
-	return { manifest, parts, profile, extras, additions };
+	const isRead = program !== undefined && !parts.some(includesGit);
+	const isPlain = profile !== undefined && profile !== "client" && isRead && !uses.has(NOT_PLAIN);
+	return { manifest, parts, profile, extras, additions, isPlain };
 }
 
 /** @throws Refusal SMALL_CHIP */

@@ -5,9 +5,12 @@ import { buildSync } from "esbuild";
 import { readModule } from "../../system/text-file.ts";
 import type { Drivers } from "../drivers.ts";
 import { withoutNatives } from "../moddable/native-syntax.ts";
+import { isPlainProgram } from "../project.ts";
 
 /** Stands for the globals of ECMA-419 among the names of modules. */
 export const IO_GLOBAL = "$globalOfEcma419";
+/** Stands for the options `radio` and `machine` among them. */
+export const NOT_PLAIN = "$radioOrMachine";
 /** esbuild replaces only a global, so a variable of the same name does not count. */
 const DEFINE = Object.fromEntries(
 	["device", "System"].flatMap((name) => [name, `globalThis.${name}`]).map((name) => [name, IO_GLOBAL]),
@@ -26,6 +29,7 @@ function namesIn(path: string, all: Iterable<string>): string[] {
 		return [
 			...Object.values(metafile.outputs)[0].imports.map((each) => each.path),
 			...(text.includes(IO_GLOBAL) ? [IO_GLOBAL] : []),
+			...(isPlainProgram(text) ? [] : [NOT_PLAIN]),
 			...(COMPUTED.test(text) ? all : []),
 		];
 	} catch {
@@ -43,7 +47,7 @@ function fileOf(stem: string): string | undefined {
 
 /**
  * @param main the path of the program's main module
- * @returns the names of the modules that it imports and its manifest lacks, and IO_GLOBAL if it uses such a global
+ * @returns the names of the modules that it imports and its manifest lacks, with IO_GLOBAL and NOT_PLAIN if it uses those
  */
 export function usesOf(main: string, { modules, preload, unsimulated }: Drivers): Set<string> {
 	const files = new Set([main, ...preload.flatMap((name) => modules.get(name) ?? [])]);

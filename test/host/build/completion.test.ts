@@ -63,9 +63,23 @@ describe("the manifest of a build", () => {
 	it("is the project's own if that lacks nothing, and keeps the project's settings otherwise", () => {
 		const fields = { include: balsas(PROFILE_MANIFESTS.A), modules: { "*": "./main" }, config: { sntp: "own" } };
 		const built = (manifest: string) => writeCompleted(join(manifest, "../built"), needsOf(manifest), "esp32c3");
-		const [plain, withIo] = ["", ANALOG].map((code) => manifestOf(project(code, fields)));
-		assert.equal(built(plain), plain);
+		const [whole, withIo] = ["trace({ radio: 1 });", ANALOG].map((code) => manifestOf(project(code, fields)));
+		assert.equal(built(whole), whole);
 		assert.deepEqual(JSON.parse(readFileSync(built(withIo), "utf8")).include, [balsas("manifest-io.json"), withIo]);
+	});
+
+	it("tells a member that its program is plain, unless a module of it may give the option radio or machine", () => {
+		const isPlain = (code: string, other = "", include: unknown[] = [balsas(PROFILE_MANIFESTS.A)]) => {
+			const main = project(code, { include, modules: { "*": ["./main", "./other"] } });
+			writeFileSync(join(dirname(main), "other.js"), other);
+			const built = writeCompleted(join(dirname(main), "built"), needsOf(manifestOf(main)), "esp32c3");
+			return Reflect.get(readManifest(built).config, "plainProgram") === "1";
+		};
+		const options = "export default { machine: {} };";
+		assert.ok(isPlain('// without a radio\ntrace("machine/mode", "washing-machine");', options));
+		for (const code of ['import "other";', "import(trace.name);", 'trace({ "radio": 1 });', "trace.radio = 1;"])
+			assert.ok(!isPlain(code, options), code);
+		assert.ok(!isPlain("", "", [balsas(PROFILE_MANIFESTS.A), { git: "../options.git" }]));
 	});
 
 	it("has pools that follow the profile, the chip and the imports", () => {
