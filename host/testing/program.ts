@@ -103,7 +103,7 @@ function loaded(path: string, bundle: string, map: SourceMap, probing: Language[
 			"originalSource" in entry && entry.generatedLine === line - 1 && !SIMULATION.test(entry.originalSource);
 		return isOwn ? `${decodeURIComponent(entry.originalSource)}:${entry.originalLine + 1}` : "";
 	};
-	const { code, ...own } = probing?.(bundle, whereOf) ?? { code: bundle, ownCode: "", texts: new Set<string>() };
+	const { code, ...own } = probing?.(bundle, whereOf) ?? { code: bundle, ownCode: bundle, texts: new Set<string>() };
 	const filename = `${BUNDLE}-${++bundles}`;
 	const locate = (text: string) => text.replace(new RegExp(`${filename}:(\\d+):(\\d+)`, "g"), originOf);
 	const fileOf = (frame: string) => files.find((file) => frame.includes(`${file}:`));

@@ -3,7 +3,6 @@ import { existsSync } from "node:fs";
 import type { Command } from "commander";
 import { EVENT_DIFFERS } from "../../../core/events.ts";
 import type { Trace } from "../../../core/ports.ts";
-import type { Replica } from "../../../core/replica/replica.ts";
 import { unusableAddress } from "../../../core/text/address-check.ts";
 import { eventText } from "../../../core/text/event-text.ts";
 import type { ClusterId } from "../../../platform/node/drivers/cluster-id.ts";
@@ -98,8 +97,10 @@ async function run(
 	void asked.then(() => (isAsked = true));
 	const failure = Promise.withResolvers<never>();
 	const wanted = Promise.withResolvers<Profile>();
-	let replica: Replica | undefined;
+	let served: Pick<BalsaMember, "replica"> | undefined;
 	const event: Trace["event"] = (...numbers) => {
+		// A program's restart brings another replica.
+		const replica = served?.replica;
 		// A member that returns in its next incarnation has other slots.
 		output.out(`${eventText(...numbers, replica?.member?.raft.slots.ids ?? null)}\n`);
 		const profile = numbers[0] === EVENT_DIFFERS && replica?.member && wantedProfile(replica.member);
@@ -117,7 +118,7 @@ async function run(
 		warn: (text) => output.error(`balsa: warning: ${text}`),
 	});
 	const member = await Promise.race([opened, failure.promise]);
-	replica = member.replica;
+	served = member;
 	const { bootEpoch, id, incarnation, lastIndex, term } = member.running.journal;
 	output.out(
 		`member ${id}.${incarnation} listens at port ${member.port}: boot ${bootEpoch}, term ${term}, log to ${lastIndex}\n`,

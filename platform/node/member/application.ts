@@ -48,6 +48,7 @@ export class NodeHost implements Host {
 	readonly #failed: MemberOptions["failed"];
 	#member: BalsaMember | null = null;
 	#hasEnded = false;
+	#isHalted = false;
 
 	/** @throws Refusal NO_DATA */
 	constructor(options: MemberOptions, print: (line: string) => void, program: Program = {}) {
@@ -105,6 +106,12 @@ export class NodeHost implements Host {
 		this.runtime.closeAll();
 	}
 
+	/** As `close`, but the calls that wait never settle. So the program stops where it is, as at a board's restart. */
+	halt(): void {
+		this.close();
+		this.#isHalted = true;
+	}
+
 	#fail(error: unknown): void {
 		const failed = this.#failed;
 		this.close();
@@ -136,6 +143,7 @@ export class NodeHost implements Host {
 	}
 
 	#turn(): void {
+		if (this.#isHalted) return;
 		const idleMs = this.runtime.turn();
 		// After the end, only calls that wait for their time limit keep the process alive.
 		if (!this.#hasEnded || idleMs <= TIMEOUT_MS) this.#alarm.set(idleMs);

@@ -165,25 +165,10 @@ describe("an application on Node.js", () => {
 		await served.ended;
 	});
 
-	it("tells `balsa status` that a failed call has ended main, in text that cannot steer a terminal", async () => {
-		const served = serveText(
-			'export default async function main() { const cause = await new Cluster().ready({ timeoutMs: 1 }).catch((error) => error); throw new Error("21 °C 🌱\\n\\x1b[2J", { cause }); }',
-		);
-		let status = await balsa("status");
-		while (!status.out.includes("PROGRAM_") || status.out.includes("NO_LEADER")) status = await balsa("status");
-		const error = /Error: 21 °C 🌱 \\x1b\[2J, at main \(.*program\.js:1:/;
-		assert.match(status.out, new RegExp(`^PROGRAM_ENDED: the program of member 1 .*${error.source}`, "m"));
-		const [failed, healthy] = JSON.parse((await balsa("status", "--json")).out);
-		assert.match(failed.programError, error);
-		assert.deepEqual([status.code, failed.problems, healthy.programError], [0, ["PROGRAM_ENDED"], undefined]);
-		process.emit("SIGTERM");
-		await served.ended;
-	});
-
 	/** Runs a program until `balsa status` has a leader and the pattern. @returns that text, and the JSON of two members */
 	async function statusWith(pattern: RegExp, program: string) {
 		const served = serveText(program);
-		const endMs = performance.now() + 40_000;
+		const endMs = performance.now() + 100_000;
 		let { code, out } = await balsa("status");
 		while (!(code === 0 && pattern.test(out)) && performance.now() < endMs) ({ code, out } = await balsa("status"));
 		const [own, other] = JSON.parse((await balsa("status", "--json")).out);
@@ -215,6 +200,14 @@ describe("an application on Node.js", () => {
 			/^ALARM: cellar: 41 °C \\x1b\[2J \(raised on member 1\)$/m,
 			'import { alarm } from "balsa/recipes"; alarm(new Cluster(), "cellar", "41 °C\\n\\x1b[2J");',
 		);
+	});
+
+	it("tells `balsa status` of an output that the start of its job has left off", async () => {
+		const { own } = await statusWith(
+			/^PROGRAM_ERROR: the job mill has an output that stays off on member 1: pin 4 is off since the job started/m,
+			'new Cluster().lead("mill", { onStart() {}, onStop() {} }).output(4).write(1);',
+		);
+		assert.deepEqual([own.workProblems[0].name, own.programError], ["mill", undefined]);
 	});
 
 	it("refuses a program that cannot run", async () => {

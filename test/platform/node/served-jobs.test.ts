@@ -116,6 +116,52 @@ describe("the jobs of members on Node.js", () => {
 		assert.match(served.output, /pin 4 is 1.*pin 4 is 0/s);
 	});
 
+	describe("of a served program that starts without a majority", () => {
+		const OFF = "pump/mode";
+		const boots = ({ output }: { output: string }) => output.match(/^boot \d+/gm) ?? [];
+		const COUNTS = 'globalThis.boots = (globalThis.boots ?? 0) + 1; trace("boot ", globalThis.boots, "\\n");';
+
+		/** Starts member 1 alone, in a cluster whose pump is switched off. */
+		async function serveAlone(program: string) {
+			await hosts.balsa("put", OFF, "off", "--timeout", "30000");
+			for (const id of [2, 3]) hosts.crash(id);
+			const served = serve(1, COUNTS + program);
+			await sleep(10_000);
+			assert.deepEqual(boots(served), []);
+			await until(() => boots(served).length > 0);
+			return served;
+		}
+
+		it("begin with a fresh program once the others come, if it has read the store before", async () => {
+			const served = await serveAlone(`const mode = cluster.get("${OFF}");
+				cluster.lead("pump").output(4).write(mode !== "off");
+				trace("mode ", String(mode), "\\n");
+				cluster.put("a", "1", { timeoutMs: 20_000 }).then(() => {}, () => trace("the old program goes on\\n"));`);
+			for (const id of [2, 3]) real(id);
+			await until(async () => (await holderOf("pump")) === "board 1 (simulated)");
+			await sleep(20_000);
+			assert.match(served.output, /mode undefined\n.*restarts, because its program has read.*mode off\n/s);
+			assert.doesNotMatch(served.output.split("mode off")[1], /goes on/);
+			assert.doesNotMatch(served.output, /pin 4 is 1/);
+			assert.deepEqual(boots(served), ["boot 1", "boot 1"]);
+		});
+
+		it("begin again after the crash of an outage, which `balsa status` lists in text that cannot steer a terminal", async () => {
+			const served = await serveAlone(`cluster.lead("pump");
+				await cluster.put("a", "1").catch((cause) => { throw new Error("21 °C 🌱\\n\\x1b[2J", { cause }); });`);
+			await until(() => served.output.includes("uncaught"));
+			for (const id of [2, 3]) real(id);
+			await until(async () => (await holderOf("pump")) === "board 1");
+			const { code, out } = await hosts.balsa("status");
+			assert.match(out, /^PROGRAM_CRASHED: .* member 1 has crashed in an outage .*Error: 21 °C 🌱 \\x1b\[2J, at /m);
+			const [failed, healthy] = JSON.parse((await hosts.balsa("status", "--json")).out);
+			assert.match(failed.programError, /program1\.js:\d/);
+			assert.deepEqual([code, healthy.programError, boots(served).length], [0, undefined, 2]);
+			process.emit("SIGTERM");
+			assert.equal(await ends.pop(), 0);
+		});
+	});
+
 	it("run with simulated pins where there are no others, and are shown as simulated", async () => {
 		const program = `cluster.lead("pump").output(4).write(1);
 			const late = cluster.lead("fan", { onStart: () => late.output(5).write(1), onStop() {} });`;
