@@ -78,7 +78,7 @@ export class MemberUpdate {
 		let slots = await this.#booted();
 		if (slots.running !== this.#image.id) {
 			await this.#install();
-			slots = await this.#booted();
+			slots = await this.#bootedAnew();
 		}
 		if (slots.running === this.#image.id && slots.phase === PHASE_ON_TRIAL) slots = await this.#judge();
 		if (slots.running === this.#image.id) return slots;
@@ -93,7 +93,7 @@ export class MemberUpdate {
 				`ROLLED_BACK: member ${this.#id} has crashed with the new image, and runs ${imageName(slots.running)} again: ${errorLine(failure)}. Correct the program, then repeat the command`,
 			);
 		throw refused(
-			`ROLLED_BACK: member ${this.#id} did not catch up with the new image or found it unhealthy, and runs ${imageName(slots.running)} again. Its console says why`,
+			`ROLLED_BACK: member ${this.#id} did not catch up with the new image or found it unhealthy, and runs ${imageName(slots.running)} again. Its console says why, unless the program hangs before new Cluster()`,
 		);
 	}
 
@@ -281,11 +281,31 @@ export class MemberUpdate {
 		return false;
 	}
 
-	/** Waits until the member answers and no restart is due. */
-	async #booted(): Promise<Slots> {
+	/**
+	 * Waits for the first boot of the image. Its member reports a restart until the program has made its `Cluster`.
+	 * @throws CommandFailure if the trial has ended before that, although the member had caught up
+	 */
+	async #bootedAnew(): Promise<Slots> {
+		let hangs = false;
+		const slots = await this.#booted(async ({ running }) => {
+			if (hangs || running !== this.#image.id || (await this.#latestMs()) > performance.now()) return;
+			const { membership } = await this.#client.members(ASK_MS);
+			hangs = membership !== undefined && (await this.#hasCaughtUp(this.#id, membership));
+		});
+		if (!hangs || slots.running === this.#image.id) return slots;
+		throw this.#refusal({
+			text: `the new program has not called new Cluster() on member ${this.#id} within its trial`,
+			advice: "Make the Cluster before the program waits for anything, then repeat the command",
+		});
+	}
+
+	/** Waits until the member answers and no restart is due. @param onDue is called for each answer before that */
+	async #booted(onDue?: (slots: Slots) => Promise<void>): Promise<Slots> {
 		const slots = await this.#until(async () => {
 			const { slots } = await this.#client.update(this.#id, { step: UPDATE_LOOK }, ASK_MS);
-			return slots?.phase !== PHASE_RESTARTING && slots;
+			if (slots?.phase !== PHASE_RESTARTING) return slots;
+			await onDue?.(slots);
+			return undefined;
 		});
 		if (slots === undefined) throw this.#notBack();
 		return slots;

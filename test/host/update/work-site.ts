@@ -1,6 +1,7 @@
 /** The real `balsa update` with three simulated members, whose images are functions of a test. */
 import assert from "node:assert/strict";
 import type { Cluster } from "../../../application/cluster.ts";
+import type { ClusterOptions } from "../../../application/options.ts";
 import { BASE_LEVEL } from "../../../core/level.ts";
 import type { Board } from "../../../host/exports/testing.ts";
 import { type Library, UpdateSite } from "../../release/update-site.ts";
@@ -11,7 +12,13 @@ export interface Parts {
 	readonly id: number;
 	readonly timers: Board["chip"]["timers"];
 }
-export type Program = (parts: Parts) => unknown;
+export interface Program {
+	(parts: Parts): unknown;
+	/** What the program does before it makes its `Cluster`. */
+	begin?(board: Board): Promise<ClusterOptions>;
+	/** What the build has found; by default true. */
+	isPlain?: boolean;
+}
 
 export const PIN = 4;
 
@@ -40,6 +47,10 @@ class WorkSite {
 		const site = await UpdateSite.start(level, (...given) => work.#main(...given), image);
 		work.site = site;
 		await site.adopt();
+		for (const { chip, id } of site.members) {
+			const get = () => (work.#programs.get(site.images[id - 1])?.isPlain === false ? "0" : "1");
+			Object.defineProperty(chip.config, "plainProgram", { get, enumerable: true });
+		}
 		await site.boards.advance(10_000);
 		site.boards.hooks.onEvent = () => void (work.mostOn = Math.max(work.mostOn, work.on.length));
 		return work;
@@ -88,9 +99,9 @@ class WorkSite {
 		assert.equal(Math.max(this.mostOn, this.on.length), 1);
 	}
 
-	#main(library: Library, board: Board, image: number): void {
+	async #main(library: Library, board: Board, image: number): Promise<void> {
 		const program = this.#programs.get(image);
-		const cluster = new library.default() as Cluster;
+		const cluster = Reflect.construct(library.default, [program?.begin && (await program.begin(board))]) as Cluster;
 		if (board.id <= 3) program?.({ cluster, library, id: board.id, timers: board.chip.timers });
 	}
 }
