@@ -25,17 +25,13 @@ export const WORDS: Readonly<Record<ListedCode, Words>> = Object.freeze({
 	STALE_TOTAL: words("has no recent reading of its meter", "has no recent limit"),
 	STALE_LOAD: words("has a load whose meter gives no readings", "load is not measured"),
 	PROGRAM_LEFT_OUT: words("the program does not run:", "program does not run", "The program does not run on"),
-	PROGRAM_ENDED: words(
-		"the program has ended with an error:",
-		"program has ended",
-		"The program has ended with an error on",
-	),
+	PROGRAM_ENDED: words("the program has failed:", "program has failed", "The program has failed on"),
 	PROGRAM_CRASHED: words("the program has crashed:", "program has crashed", "The program has crashed on"),
 	RESTARTS: words("a board keeps restarting:", "keeps restarting", "The power keeps failing at"),
 	NO_ANSWER: words("a board does not answer", "no answer", "No answer from"),
 	PROGRAM_ERROR: words(
 		"the program has reported an error:",
-		"program had an error",
+		"program has an error",
 		"The program has reported an error on",
 	),
 	NO_SPACE: words("the storage is full", "storage is full", "The storage is full on"),
@@ -59,6 +55,7 @@ export const WORDS: Readonly<Record<ListedCode, Words>> = Object.freeze({
  */
 export function phraseOf(code: string, text: string, board?: number): string {
 	if (code === "JOB_FAULT" && board === THE_SITE) return "has no board that can run it:";
+	if (code === "PROGRAM_ERROR" && text.startsWith("pin ")) return "has an output that stays off:";
 	if (code === "WRITE_REFUSED" && text.startsWith("LEASE_LIMIT"))
 		return "is refused, because the program needs too many. Give all its jobs and queues the same option seconds";
 	if (code === "SHARE_TOTAL" && text.includes(" is below"))

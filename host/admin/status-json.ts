@@ -39,7 +39,7 @@ export function memberJson(member: Endpoint, answer: StatusAnswer, problems: rea
 	const names = [...new Set(own.map(({ code }) => code))];
 	const work = own.filter(({ name }) => name !== undefined);
 	const workProblems = work.map(({ code, name, text }) => ({ code, name, text }));
-	const programError = own.find(({ code }) => code.startsWith("PROGRAM_"))?.text;
+	const programError = own.find(({ code, name }) => code.startsWith("PROGRAM_") && name === undefined)?.text;
 	const { reason, status } = answer;
 	if (status === undefined) return { ...where, error: reasonName(reason), problems: names };
 	return {

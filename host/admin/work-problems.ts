@@ -10,7 +10,7 @@ export function oneLine(text: string): string {
 
 /** The other questions of a survey find these. A board without Wi-Fi does not answer at all. */
 type Surveyed =
-	| `PROGRAM_${"ERROR" | "CRASHED" | "ENDED" | "LEFT_OUT"}`
+	| `PROGRAM_${"CRASHED" | "ENDED" | "LEFT_OUT"}`
 	| `NO_${"ANSWER" | "MAJORITY" | "SPACE" | "SPARE_PATH" | "WIFI"}`
 	| "FLASH_WORN"
 	| "NODE_FAULT";
@@ -28,6 +28,10 @@ function wordsOf(members: readonly number[], subject: string, detail: string, is
 		JOB_FAULT: {
 			code: "JOB_FAULT",
 			message: `${who} cannot do the job ${subject}: ${detail}. Repair that, and reset the fault if the program latches it. If the program no longer knows the fault, run: balsa put balsa/reset "${members.join(",")} ${subject}" (docs/alerts.md)`,
+		},
+		PROGRAM_ERROR: {
+			code: "PROGRAM_ERROR",
+			message: `the job ${subject} has an output that stays off on ${who}: ${detail} (docs/application.md)`,
 		},
 		RESTARTS: {
 			code: "RESTARTS",
@@ -103,6 +107,8 @@ export function workProblems(reports: ReadonlyMap<number, readonly Finding[]>): 
 		groups.set(key, { finding, members: [...(groups.get(key)?.members ?? []), id] });
 	}
 	return [...groups.values()].flatMap(({ finding, members }) => {
+		// Without a job's name, this is the failure of a program on 0.9.0, which has a question of its own.
+		if (finding.code === "PROGRAM_ERROR" && finding.name === "") return [];
 		const { isKept = false, ...problem } = { ...finding, name: oneLine(finding.name), text: oneLine(finding.text) };
 		const words = Object.values(wordsOf(members, problem.name, problem.text, isKept));
 		return words

@@ -264,7 +264,7 @@ describeInBrowser("the owner's page", () => {
 		const fail = await withProgram(cluster, 2);
 		const kinds = {
 			"has crashed": PROGRAM_CRASHED,
-			"has ended with an error": PROGRAM_ENDED,
+			"has failed": PROGRAM_ENDED,
 			"does not run": PROGRAM_LEFT_OUT,
 		};
 		for (const [words, kind] of Object.entries(kinds)) {

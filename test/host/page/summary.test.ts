@@ -69,6 +69,17 @@ describe("the first line of the overview", () => {
 		assert.equal(summaryOf(many, BOARDS).also?.at(-1), "and 196 more");
 	});
 
+	it("only warns of the crashes of an outage, and names the job whose output stays off", () => {
+		const lineWith = (...problems: Problem[]) => summaryOf(keysWith(), siteWith(...problems));
+		const crashes = IDS.map((board) => ({ code: "PROGRAM_CRASHED", board, name: "", text: "TIMEOUT" }));
+		assert.equal(lineWith(...crashes).tone, "alarm");
+		assert.equal(lineWith(...crashes.map((crash) => ({ ...crash, isWarning: true }))).tone, "warning");
+		const leftOff = lineWith(
+			...found([{ code: "PROGRAM_ERROR", name: "pump", text: "pin 4 is off", isWarning: true }]),
+		);
+		assert.deepEqual([leftOff.tone, leftOff.title], ["warning", "“pump” has an output that stays off"]);
+	});
+
 	it("does not show an old reading as an alarm", () => {
 		const old = { ...keysWith(sensor("smoke", "on")), isCurrent: false };
 		assert.equal(summaryOf(old, BOARDS).title, "The present state is unknown");

@@ -52,8 +52,9 @@ export const ASKING: Summary = {
 
 const has = (things: readonly unknown[]) => (things.length === 1 ? "has" : "have");
 const isAlarm = ({ code }: Problem) => code === "ALARM";
+const isCrashOfOutage = ({ code, isWarning }: Problem) => code === "PROGRAM_CRASHED" && isWarning;
 /** Such a problem names an alarm, a job, a queue or a budget. The others concern a whole board. */
-const isOfWork = (problem: Problem) => problem.name !== "" && !isProgramFailure(problem);
+const isOfWork = (problem: Problem) => problem.name !== "";
 
 /** @returns a few words on the health of a board; undefined if it has no problem, and there is no recent word of it */
 export function stateOf(id: number, site: Site): string | undefined {
@@ -121,11 +122,12 @@ function troubleOf(site: Site): Summary | undefined {
 	const unwell = struckBy(problems);
 	const others = isRecent && unwell.length < boards.length ? "The others carry on. " : "";
 	for (const [code, { title }] of Object.entries(PROBLEMS)) {
-		const struck = struckBy(problems.filter((problem) => problem.code === code));
+		const found = problems.filter((problem) => problem.code === code);
+		const struck = struckBy(found);
 		if (struck.length === 0 || title === "") continue;
 		const advice = code === "NO_ANSWER" ? `Check the power and the network of ${named(struck)}.` : ASK_FOR_HELP;
-		const tone =
-			unwell.length === boards.length && code !== "NO_SPARE_PATH" && code !== "BROWN_OUT" ? "alarm" : "warning";
+		const isMild = code === "NO_SPARE_PATH" || code === "BROWN_OUT" || found.every(isCrashOfOutage);
+		const tone = unwell.length === boards.length && !isMild ? "alarm" : "warning";
 		return { tone, title: `${title} ${named(struck)}`, advice: others + advice };
 	}
 	return { tone: "warning", title: `Something is wrong with ${named(unwell)}`, advice: others + ASK_FOR_HELP };
