@@ -80,10 +80,14 @@ async function measure(cluster: Cluster): Promise<void> {
 	countQuiet();
 }
 
-/** Starts the pump behind its member, as a board does that has run this image before. */
-export function bootPump(): void {
+/** Starts a program behind its member, as a board does that has run this image before. */
+export function bootBehindMember(main: () => unknown): void {
 	state().settings["plainImage"] = `${CHIP.firmware.state(FIRMWARE_RUNNING)} `;
-	memberSupervisor().start(async () => ({ result: pump() }), ChipCluster);
+	memberSupervisor().start(async () => ({ result: main() }), ChipCluster);
+}
+
+export function bootPump(): void {
+	bootBehindMember(pump);
 }
 
 /** Boots the pump, runs a scenario, and ends the emulator. */

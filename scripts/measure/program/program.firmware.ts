@@ -7,6 +7,7 @@ import { MemberCluster } from "../../../firmware/application/cluster.ts";
 import { state } from "../../../firmware/emulated/chip/stand-ins.ts";
 import { exit, flashRead, print, setTurn, stopWatchdog } from "../../../platform/qemu/board";
 import { CLUSTER } from "../esp32/budget.firmware.ts";
+import { bootBehindMember } from "../esp32/pump.firmware.ts";
 import { calls, fullStore, longKeys, machine } from "./calls.ts";
 import Pin, { partitionOpen, world } from "./devices.ts";
 import { Counter, chargers, door, greenhouse, pump, sump, well } from "./examples.js";
@@ -40,9 +41,10 @@ const IDLE = Object.freeze({ rounds: 12, isMean: true });
 /** The well's pump runs while the clock outgrows the integers. */
 async function oldWell(meter: Meter): Promise<void> {
 	const chip = state();
-	chip.nowMs = DOUBLE_MS - 3 * START_MS;
-	well();
-	for (await sleep(2 * START_MS); chip.nowMs < DOUBLE_MS + START_MS; await sleep(100))
+	chip.nowMs = DOUBLE_MS - 4 * START_MS;
+	// At this uptime, the supervisor no longer waits for the copy.
+	bootBehindMember(() => sleep(START_MS).then(well));
+	for (await sleep(3 * START_MS); chip.nowMs < DOUBLE_MS + START_MS; await sleep(100))
 		if (chip.pumpLevel === 0) throw new Error(`the pump is off at ${chip.nowMs} ms`);
 	return meter.row("idle second, well, after 25 days", () => sleep(1000), IDLE);
 }
@@ -52,8 +54,8 @@ async function run(suite: string, meter: Meter): Promise<void> {
 	world().reading = suite.endsWith("well") ? 0 : suite === "greenhouse" ? 2000 : 1;
 	if (suite === "old-well") return oldWell(meter);
 	if (suite in examples()) {
-		examples()[suite as Example]();
-		await sleep(START_MS);
+		bootBehindMember(examples()[suite as Example]);
+		await sleep(2 * START_MS);
 		return meter.row(`idle second, ${suite}`, () => sleep(1000), IDLE);
 	}
 	const cluster: Cluster = new MemberCluster(Replica, PROFILE_A, suite === "machine" ? { machine: new Counter() } : {});

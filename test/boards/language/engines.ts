@@ -43,8 +43,10 @@ export async function inTest(folder: string, cases: readonly string[]) {
 	console.error = (text: string) => notes.push(text);
 	try {
 		const boards = await Boards.start({ program: join(folder, "main.js"), boards: 1, key: false });
+		const results = () => resultsIn(boards.all[0].lines.join("\n"));
+		await boards.until(() => results().length > 0);
 		await boards.advance(100);
-		return { notes: notes.join("\n"), results: resultsIn(boards.all[0].lines.join("\n")) };
+		return { notes: notes.join("\n"), results: results() };
 	} finally {
 		console.error = error;
 	}

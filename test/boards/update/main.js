@@ -26,14 +26,9 @@ async function control() {
 globalThis.loop = control();
 
 const FAULTS = {
-	// Neither an outage's error nor a rejection that is caught a little later is a crash.
+	// Neither a failed call that nobody awaits nor a rejection that is caught a little later is a crash.
 	wait() {
-		cluster.put("early", "", { timeoutMs: 1 }).catch((error) => {
-			Timer.set(() => {
-				throw error;
-			});
-			throw error;
-		});
+		cluster.put("early", "", { timeoutMs: 1 });
 		const late = Promise.reject(new Error("late"));
 		Timer.set(() => late.catch(() => {}), 100);
 		Timer.set(() => trace("goes on\n"), 2000);
@@ -48,7 +43,9 @@ const FAULTS = {
 		for (let list = null; ;) list = { list };
 	},
 };
+const button = new Digital(6, Digital.InputPullUp);
 Timer.repeat(async () => {
+	if (button.read() === 0) await cluster.put("pressed", "yes", { timeoutMs: 1000 });
 	const fault = cluster.get("fault");
 	if (!job.token || !fault || !(await cluster.delete("fault"))) return;
 	trace("begins to ", fault, "\n");

@@ -10,6 +10,7 @@ import { HIGHEST_LEVEL } from "../../../core/level.ts";
 import { hasApplication, imageOf } from "../../../host/admin/update/image.ts";
 import { main } from "../../../host/cli/main.ts";
 import { localTarget } from "../../../host/connect/target.ts";
+import { waitFor } from "../../../host/emulator/expect.ts";
 import { MEMBERS } from "../../../host/emulator/local-cluster.ts";
 import { ROOT } from "../../../host/paths.ts";
 import { BalsaClient } from "../../../platform/node/client/client.ts";
@@ -164,10 +165,28 @@ describe("the pump on five emulated boards", () => {
 		assert.doesNotMatch(launcher.output.slice(calmFrom), /uncaught|engine: /);
 	});
 
-	it("keeps its outputs on after an outage's error that nobody catches, and after a rejection that is caught late", async () => {
-		const log = await fail("wait", /goes on|stopped: /);
-		assert.match(log, /nobody has caught [A-Z_]+: the put of early/);
-		assert.doesNotMatch(log, /stopped: /);
+	it("restarts once for a read without a majority, and once for an uncaught error of that outage", async () => {
+		await onAll(MEMBERS, "kill");
+		const from = [1, 2].map((id) => launcher.log(id).length);
+		const log = (id: number) => launcher.log(id).slice(from[id - 1]);
+		const starts = (id: number) => log(id).match(/edition 2/g)?.length ?? 0;
+		await onAll([1, 2], "start");
+		await launcher.until(() => starts(1) === 1 && starts(2) === 1);
+		await balsa("node", "pin", 2, 6, 0);
+		await launcher.until(() => /stopped: .*the put of pressed/s.test(log(2)));
+		await balsa("node", "pin", 2, 6, 1);
+		await onAll([3, 4, 5], "start");
+		await launcher.until(() => starts(1) === 2 && starts(2) === 2);
+		await launcher.nextDriver();
+		assert.match(log(1), /restarts, because its program has read the store without a copy/);
+		assert.doesNotMatch(log(1).split("restarts, because")[0], /pin 4 is 1/);
+		const status = async () => (await runCommand(["status"])).out;
+		await waitFor("a warning", PATIENCE_MS, status, (text) => text.includes("member 2 has crashed in an outage"));
+		assert.deepEqual([starts(1), starts(2)], [2, 2]);
+	});
+
+	it("keeps its outputs on after a failed call that nobody awaits, and after a rejection that is caught late", async () => {
+		assert.doesNotMatch(await fail("wait", /goes on|stopped: /), /stopped: /);
 	});
 
 	it("has its outputs go off within a second if the program's loop ends with a mistake, and the job moves", async () => {

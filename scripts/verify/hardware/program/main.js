@@ -40,7 +40,7 @@ export default function main() {
 			level: pin === undefined ? undefined : pinLevel(pin),
 			turnMs: node?.member?.longestTurnMs,
 			spare: board.spareLine(),
-			hasLongWrites: Number(cluster.get("check/long")) === LONG_WRITES,
+			hasLongWrites: cluster.isReady && Number(cluster.get("check/long")) === LONG_WRITES,
 			utcMs: clock.now()?.utcMs,
 		};
 	}
@@ -50,8 +50,7 @@ export default function main() {
 		pin = Number(value);
 		seen.levelAtBoot = pinLevel(pin);
 		try {
-			const job = cluster.lead("job", { onStart() {}, onStop: () => seen.stops++ });
-			job.output(pin).write(1);
+			const output = cluster.lead("job", { onStart: () => output.write(1), onStop: () => seen.stops++ }).output(pin);
 		} catch (error) {
 			seen.error = error.message;
 		}
@@ -90,8 +89,9 @@ export default function main() {
 		},
 	};
 
+	// A read without the copy of the store would restart the board, and the check counts restarts.
 	cluster.ready().then(() => {
 		seen.readyMs = Time.ticks;
+		cluster.watch("check/pin", drive);
 	});
-	cluster.watch("check/pin", drive);
 }
