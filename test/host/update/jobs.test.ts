@@ -36,7 +36,7 @@ const pump =
 		parts.cluster
 			.lead("pump", { onStart: () => onStart(parts), onStop() {}, ...options })
 			.output(PIN)
-			.write(1);
+			.follow(() => true);
 
 const charger =
 	(onStart: (id: number) => unknown = () => {}): Program =>

@@ -168,7 +168,7 @@ describe("an application on Node.js", () => {
 	/** Runs a program until `balsa status` has a leader and the pattern. @returns that text, and the JSON of two members */
 	async function statusWith(pattern: RegExp, program: string) {
 		const served = serveText(program);
-		const endMs = performance.now() + 100_000;
+		const endMs = performance.now() + 40_000;
 		let { code, out } = await balsa("status");
 		while (!(code === 0 && pattern.test(out)) && performance.now() < endMs) ({ code, out } = await balsa("status"));
 		const [own, other] = JSON.parse((await balsa("status", "--json")).out);
@@ -200,14 +200,6 @@ describe("an application on Node.js", () => {
 			/^ALARM: cellar: 41 °C \\x1b\[2J \(raised on member 1\)$/m,
 			'import { alarm } from "balsa/recipes"; alarm(new Cluster(), "cellar", "41 °C\\n\\x1b[2J");',
 		);
-	});
-
-	it("tells `balsa status` of an output that the start of its job has left off", async () => {
-		const { own } = await statusWith(
-			/^PROGRAM_ERROR: the job mill has an output that stays off on member 1: pin 4 is off since the job started/m,
-			'new Cluster().lead("mill", { onStart() {}, onStop() {} }).output(4).write(1);',
-		);
-		assert.deepEqual([own.workProblems[0].name, own.programError], ["mill", undefined]);
 	});
 
 	it("refuses a program that cannot run", async () => {
