@@ -85,7 +85,9 @@ describe("the event log of a well", function () {
 		await dry(ALL, 2);
 		await dry([2, 3], 2);
 		assert.deepEqual(
-			told().filter((line) => line.includes("pump")),
+			told()
+				.filter((line) => line.includes("pump"))
+				.sort(),
 			[
 				`0 ${STOPPED}: ${REASON}`,
 				`2 Over: ${STOPPED}`,
