@@ -53,7 +53,7 @@ describe("a button", function () {
 		it(`never acts after ${fault} that has interrupted the press`, async () => {
 			const { acts, boards, site: all } = await site();
 			let survivors = 0;
-			for (let delayMs = 0; delayMs <= 50; delayMs += 10) {
+			for (let delayMs = 0; delayMs <= 50; delayMs += 5) {
 				await boards.wait(all.leader.cluster.delete("reset"));
 				void all.leader.cluster.put("reset", "PRESS");
 				await boards.advance(delayMs);
