@@ -1,4 +1,5 @@
 /** One simulated ESP32 with an application, as a test sees it. */
+import { inspect } from "node:util";
 import type { Post } from "../../application/alerts/post.ts";
 import type { Cluster } from "../../application/cluster.ts";
 import type { Campaign } from "../../application/job/campaign.ts";
@@ -37,7 +38,7 @@ const LINES_MAX = 1000;
 /** The clock advances by a millisecond after this many readings in one turn, so that a busy-wait loop ends. */
 const READINGS_PER_MS = 100;
 /** The line with which the supervisor announces a restart that has waited. */
-const RESTART = /the board (restarts, because its program has (read|crashed).*)/;
+const RESTART = /the board restarts, because (its program has (read|crashed).*)/;
 
 /** The faults of a board's radio link, for `Board.setLink`. A field that is left out means no such fault. */
 export interface Link {
@@ -154,6 +155,8 @@ export class Board implements Connections {
 	#startsTrial = false;
 	#isIdle = false;
 	#hasStarted = false;
+	/** The first failed call of this boot that nobody has caught, in the words of the timeline. Its crash may wait. */
+	#crash = "";
 	/** True from a call of `System.restart` until the boot. */
 	#isRestarting = false;
 
@@ -532,8 +535,12 @@ export class Board implements Connections {
 	#abort(thrown: unknown): void {
 		if (!troubleOf(thrown) && !this.#bench.isExpected(thrown)) throw thrown;
 		this.#noteUncaught(thrown);
-		const cause = `nobody has caught ${troubleOf(thrown)?.code ?? thrown} at ${this.#lineOf(thrown)}`;
+		const cause = this.#causeOf(thrown);
 		this.chip.abort(this.#boot.globals, thrown, () => this.#bench.onEvent(this, `restarts, because ${cause}`));
+	}
+
+	#causeOf(thrown: unknown): string {
+		return `nobody has caught ${troubleOf(thrown)?.code ?? inspect(Object(thrown).message ?? thrown)} at ${this.#lineOf(thrown)}`;
 	}
 
 	#lineOf(thrown: unknown): string {
@@ -547,6 +554,7 @@ export class Board implements Connections {
 		// A client board that has called `sleep`, as in a `finally`, ends its waking anyway.
 		const isEnding = isWindingDown || (closings > 0 && this.#bench.profile === "client");
 		if (!code || code === "CLOSED" || code === "CANCELLED" || isEnding || this.sources) return;
+		this.#crash ||= this.#causeOf(thrown);
 		this.#bench.usage.noteUncaught(this.#lineOf(thrown), code);
 	}
 
@@ -608,6 +616,7 @@ export class Board implements Connections {
 		const update = this.slots?.(restart) ?? updateNatives(this.#startsTrial, timers, restart, globals);
 		const flash = new Flash();
 		this.#startsTrial = this.#hasStarted = false;
+		this.#crash = "";
 		this.#boot = { modules: { ...modules, update }, globals };
 		this.#flash = flash;
 		this.#writes = [];
@@ -711,8 +720,8 @@ export class Board implements Connections {
 		for (const line of lines) {
 			if (this.lines.push(line) > LINES_MAX) this.lines.shift();
 			this.#bench.onLine(this, line);
-			const [, restart] = RESTART.exec(line) ?? [];
-			if (restart) this.#bench.onEvent(this, restart);
+			const [, cause] = RESTART.exec(line) ?? [];
+			if (cause) this.#bench.onEvent(this, `restarts, because ${this.#crash || cause}`);
 		}
 	}
 }

@@ -86,7 +86,7 @@ const PROGRAMS = {
 			if (await cluster.transaction({ when: { owner: undefined }, put: { owner: "claimed" } }))
 				await cluster.put("owner", "alive", { ephemeral: true }).then(on);
 		}
-		Timer.repeat(() => cluster.isReady && cluster.get("owner") === undefined && claim(), 3000);
+		Timer.repeat(() => cluster.isReady && cluster.get("owner") === undefined && claim().catch(() => {}), 3000);
 	},
 
 	"reads and then writes without a transaction"() {
@@ -120,7 +120,8 @@ const PROGRAMS = {
 		const put = { mode: "default" };
 		const start = () => cluster.transaction(hasBug ? { put } : { when: { mode: undefined }, put });
 		Timer.repeat((timer) => cluster.isReady && Timer.clear(timer, start()), 500);
-		onPress(() => cluster.put("mode", "chosen").then(() => choice.note("done")));
+		const choose = () => cluster.put("mode", "chosen").then(() => choice.note("done"));
+		onPress(() => choose().catch(() => {}));
 	},
 
 	"gives up after a failed write"() {

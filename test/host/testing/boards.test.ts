@@ -45,8 +45,10 @@ describe("the pump", () => {
 			await boards.until(RULES.goal);
 			const [first] = boards.high(PIN);
 			await boards.wait(first.cluster.put("pump/mode", "off"));
-			assert.equal(pumps(boards), 0);
+			// The pump follows its setting once a second.
+			await boards.until(() => pumps(boards) === 0, 1050);
 			await boards.wait(first.cluster.delete("pump/mode"));
+			await boards.until(RULES.goal, 1050);
 			assert.deepEqual(boards.high(PIN), [first]);
 			first.cutPower();
 			await boards.until(RULES.goal, 12_200);

@@ -1,7 +1,7 @@
 /** The habits of a chip's 1-Wire bus and serial port. */
 import assert from "node:assert/strict";
 import type { Board } from "../../../host/exports/testing.ts";
-import { SAY, startOne } from "./one-board.ts";
+import { SAY, startOne, untilStarted } from "./one-board.ts";
 import { projects } from "./project.ts";
 
 describe("the buses of a simulated board", () => {
@@ -18,7 +18,7 @@ describe("the buses of a simulated board", () => {
 		const attach = (board: Board) => board.attachOneWire(2, [{ celsius: 1 }]);
 
 		it("blocks once on a shorted line, and is dead until the program makes a new bus", async () => {
-			const code = `let bus = new OneWire({ pin: 2 }); say(bus.reset(), bus.read(), Time.ticks < 1500);
+			const code = `let start = Time.ticks, bus = new OneWire({ pin: 2 }); say(bus.reset(), bus.read(), Time.delta(start) < 1500);
 				Timer.set(() => { say(bus.reset()); bus.close(); say(new OneWire({ pin: 2 }).reset()); }, 5000);`;
 			const { notes, said } = await outcome(code, (board) => {
 				let resets = 0;
@@ -57,7 +57,7 @@ describe("the buses of a simulated board", () => {
 				await assert.rejects(start({ celsius: 1 }, serial), words);
 			}
 			const { boards, said } = await start(null, 1);
-			await boards.advance(1000);
+			await untilStarted(boards);
 			assert.deepEqual(said(), ["1"]);
 		});
 	});

@@ -17,6 +17,9 @@ describe("the notes of a test with an outage", () => {
 		await boards.advance(5000);
 		boards.split(boards.all[0]);
 		await boards.advance(7000);
+		// Only a program that starts without a copy of the store has to wait in `ready`.
+		boards.all[0].powerOn();
+		await boards.advance(17_000);
 		return notes.join("\n");
 	}
 

@@ -4,6 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Boards, type BoardsOptions } from "../../../host/exports/testing.ts";
+import { untilStarted } from "./one-board.ts";
 
 const IMPORTS = `import Cluster from "balsa"; import Digital from "pins/digital"; import Timer from "timer"; import Time from "time";`;
 const IDLE = `${IMPORTS} new Cluster();`;
@@ -23,6 +24,7 @@ describe("a simulated board", () => {
 	/** @returns the lines that the program has traced with a leading "> " */
 	async function traced(...given: Parameters<typeof start>): Promise<string[]> {
 		const boards = await start(...given);
+		await untilStarted(boards);
 		await boards.advance(8000);
 		return boards.all[0].lines.flatMap((line) => (line.startsWith("> ") ? [line.slice(2)] : []));
 	}
@@ -45,7 +47,7 @@ describe("a simulated board", () => {
 
 	it("fails a test whose serial port loses bytes, because nobody reads them", async () => {
 		const boards = await start("new device.io.Serial({ port: 1, baud: 9600, receive: 17 });");
-		await boards.advance(10);
+		await untilStarted(boards);
 		boards.all[0].sendSerial(1, "x".repeat(129));
 		await boards.advance(100);
 		await assert.rejects(boards.advance(100), /holds 128 bytes, and loses the rest/);
@@ -101,7 +103,7 @@ describe("a simulated board", () => {
 		const text = `${IMPORTS} Timer.set(() => {
 			for (const start = Date.now(); Date.now() < start + 2000; );
 			trace("> ", new Date().toISOString().slice(0, 19), " ", Math.round(Time.ticks / 1000), "\\n");
-		}, 5500);`;
+		}, 105_700 - Time.ticks);`;
 		const [line] = await traced(text, { date: "2030-05-06T07:08:00Z", ticks: 100_200 });
 		assert.equal(line, "2030-05-06T07:08:07 108");
 	});
@@ -116,8 +118,10 @@ describe("a simulated board", () => {
 
 	it("shows a write that follows Timer.delay when the delay is over", async () => {
 		const boards = await start(`${IMPORTS} Timer.delay(3000); Digital.write(4, 1);`);
+		await untilStarted(boards);
+		const startMs = boards.nowMs;
 		await boards.until(() => boards.high(4).length === 1);
-		assert.ok(Math.abs(boards.nowMs - 3000) <= 50, `${boards.nowMs}`);
+		assert.ok(Math.abs(boards.nowMs - startMs - 3000) <= 50, `${boards.nowMs}`);
 	});
 
 	describe("with a manifest that preloads the program", () => {

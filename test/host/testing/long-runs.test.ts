@@ -159,16 +159,11 @@ describe("tryFaults", () => {
 
 	const PUT = 'await cluster.put("a", "1");';
 	for (const [code, ended] of [
-		[`export default async () => { for (;;) { ${PUT} await sleep(500); } }`, ["the loop at main.js:1"]],
-		[
-			`(async () => { again: while (true) { await cluster.read("a"); await sleep(500); continue again; } })()`,
-			["the loop at main.js:1"],
-		],
-		[`async function beat() { ${PUT} Timer.set(beat, 500); } beat();`, ["the loop at main.js:1"]],
-		[`export default async () => { await sleep(9000); ${PUT} }`, ["the main function"]],
-		[`Timer.repeat(async () => { for (;;) { ${PUT} break; } }, 3000)`, []],
+		[`export default async () => { for (;;) { ${PUT} await sleep(500); } }`, ["main.js:1"]],
+		[`Timer.repeat(async () => {\n await cluster.read("a"); }, 3000)`, ["main.js:2"]],
+		[`Timer.repeat(() => cluster.put("a", "1"), 3000)`, []],
 	] as const)
-		it(`says what an outage ends in ${code}`, async () => {
+		it(`names the calls with which an outage ends a function in ${JSON.stringify(code)}`, async () => {
 			const rule = (boards: Boards) => {
 				if (boards.nowMs >= 8000 && boards.nowMs < 22_000) boards.all[0].setLink({ isDeaf: true });
 				if (boards.nowMs === 22_000) boards.heal();

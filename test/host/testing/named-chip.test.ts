@@ -1,7 +1,7 @@
 /** A simulated board has the pins, units and limits of the chip that its project names. */
 import assert from "node:assert/strict";
 import { Boards, type BoardsOptions } from "../../../host/exports/testing.ts";
-import { startOne } from "./one-board.ts";
+import { startOne, untilStarted } from "./one-board.ts";
 import { projects } from "./project.ts";
 
 const [C3, C6, S3] = ["c3", "c6", "s3"].map((name) => `esp32/esp32${name}`);
@@ -13,6 +13,7 @@ describe("a project that names its chip", () => {
 
 	async function started(program: string, options: Partial<BoardsOptions> = {}): Promise<Boards> {
 		const boards = await Boards.start({ program, boards: 1, key: false, ...options });
+		await untilStarted(boards);
 		await boards.advance(50);
 		return boards;
 	}
@@ -58,6 +59,7 @@ describe("a project that names its chip", () => {
 	/** @returns the notes of a strict test, and the lines of the board's console that are notes */
 	async function notesOn(target: string, code: string): Promise<[string, string]> {
 		const { board, boards, notes } = await startOne(projectFor(target, code));
+		await untilStarted(boards);
 		await boards.advance(50);
 		return [notes.join("\n"), board.lines.filter((line) => line.startsWith("note:")).join("\n")];
 	}
@@ -99,8 +101,9 @@ describe("a project that names its chip", () => {
 	});
 
 	it("blocks for 400 ms in each call while a device holds the I2C bus", async () => {
-		const code = `try { new I2C({ data: 6, clock: 7, address: 1, hz: 1000 }).read(1); }
-			catch (error) { trace(Time.ticks, " ", error.message, "\\n"); }`;
+		const code = `const start = Time.ticks;
+			try { new I2C({ data: 6, clock: 7, address: 1, hz: 1000 }).read(1); }
+			catch (error) { trace(Time.delta(start), " ", error.message, "\\n"); }`;
 		const boards = await on(C6, code, { wire: (board) => board.attachI2C(2, { holdsBus: true }) });
 		assert.match(boards.all[0].lines.join("\n"), /^400 read failed: .* the bus hangs/m);
 	});

@@ -4,6 +4,11 @@ import { Boards, type BoardsOptions, programsOf } from "../../../host/testing/bo
 /** Gives a program the function `say`. */
 export const SAY = `const say = (...values) => trace("said " + values + "\\n");`;
 
+/** Waits until the program runs on all members. */
+export function untilStarted(boards: Boards): Promise<void> {
+	return boards.until(() => boards.all.every(({ hasStarted }) => hasStarted));
+}
+
 export async function startOne(program: string, more: Partial<BoardsOptions> = {}) {
 	const options = { program, boards: 1, key: false, strict: true, ...more };
 	const notes: string[] = [];

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { Boards, type BoardsOptions } from "../../../host/exports/testing.ts";
 import { tryQuietly } from "../../../host/testing/faults/try-faults.ts";
-import { SAY, startOne } from "./one-board.ts";
+import { SAY, startOne, untilStarted } from "./one-board.ts";
 import { projects } from "./project.ts";
 
 const START = `import { fairShare, lastKnown, share } from "balsa/recipes"; ${SAY} const cluster = new Cluster();`;
@@ -15,6 +15,7 @@ describe("a simulated board", () => {
 
 	async function start(code: string, options: Partial<BoardsOptions> = {}, manifest?: object) {
 		const one = await startOne(project(code, manifest), options);
+		await untilStarted(one.boards);
 		return { ...one, said: (milliseconds: number) => one.boards.advance(milliseconds).then(one.said) };
 	}
 
@@ -42,10 +43,8 @@ describe("a simulated board", () => {
 				assert.equal((await said(20_000))[0], "called");
 			});
 
-	it("still refuses a misspelled option", async () => {
-		const { said } = await start(`${START} cluster.lead("a", Object.freeze({ second: 6 }));`);
-		await assert.rejects(said(100), /there is no option second/);
-	});
+	it("still refuses a misspelled option", () =>
+		assert.rejects(start(`${START} cluster.lead("a", Object.freeze({ second: 6 }));`), /there is no option second/));
 
 	it("lists the keys of each board in profile F, however the test iterates", async () => {
 		const { boards } = await start(START, { boards: 3, profile: "F" });
@@ -144,7 +143,7 @@ describe("a simulated board", () => {
 		it("refuses a state machine", async () => {
 			const program = new URL("./machine.program.js", import.meta.url);
 			await assert.rejects(
-				(await Boards.start({ program, boards: 1, keys })).advance(1000),
+				(await Boards.start({ program, boards: 1, keys })).advance(5000),
 				/leave out the option keys/,
 			);
 		});

@@ -9,7 +9,7 @@ import { type Board, Boards, type BoardsOptions } from "../../../host/exports/te
 import { tryQuietly } from "../../../host/testing/faults/try-faults.ts";
 import { readingsOf, writeSensorProject } from "../../../scripts/build/sensors-page.ts";
 import { page } from "../../docs/references.ts";
-import { SAY, startOne } from "./one-board.ts";
+import { SAY, startOne, untilStarted } from "./one-board.ts";
 import { projects } from "./project.ts";
 
 const QUICK = { boards: 1, key: false, strict: true };
@@ -23,6 +23,7 @@ function write(folder: string, files: Record<string, string>): void {
 
 async function said(program: string, options: Partial<BoardsOptions> = {}): Promise<string[]> {
 	const one = await startOne(program, options);
+	await untilStarted(one.boards);
 	return one.boards.advance(3000).then(one.said);
 }
 
@@ -185,7 +186,7 @@ describe("simulated sensors", () => {
 			`${COUNTER} new PulseCount({ signal: 2, control: 3, onReadable() { say(this.read()); } }).write(100);`,
 		);
 		const { board, boards, said } = await startOne(program);
-		await boards.advance(1000);
+		await untilStarted(boards);
 		for (const [cycles, ...pins] of [
 			[5, 2, 3],
 			[2, 3, 2],
@@ -246,6 +247,7 @@ describe("the examples of docs/sensors.md that need no SDK", () => {
 
 	it("count each pulse once if the contact bounces for 20 ms", async () => {
 		const { board, boards } = await startOne(example("flow"));
+		await untilStarted(boards);
 		for (let half = 0; half < 100; half++) {
 			for (const level of [half, half + 1, half]) {
 				board.setPin(3, level % 2);

@@ -111,19 +111,18 @@ describe("simulated boards under the three rules", () => {
 	/** Board 1 boots without the others, and starts its program without a copy of the store. */
 	async function bootAlone(code: string, options: Partial<FaultOptions>): Promise<Stage> {
 		const boards = await start(code, { expectedErrors: /has ended/ });
-		const stage = new Stage(boards, { program: "" });
 		await boards.until(isReady);
 		boards.split(boards.all[0]);
 		boards.all[0].powerOn();
-		await stage.pass(20_000);
-		const judging = new Stage(boards, { program: "", ...options });
-		judging.repair();
-		return judging;
+		await boards.advance(20_000);
+		const stage = new Stage(boards, { program: "", ...options });
+		stage.repair();
+		return stage;
 	}
 
 	it("show the restart for an early read in the timeline, and count the time for the goal from it", async () => {
 		const goal = ({ all }: Boards) => all[0].boots === 3 && all[0].pin(4) === 1;
-		const stage = await bootAlone(`cluster.get("a"); Timer.set(() => Digital.write(4, 1), 10_000);`, {
+		const stage = await bootAlone(`cluster.get("a"); Timer.set(() => Digital.write(4, 1), 11_000);`, {
 			goal,
 			goalMs: 12_200,
 		});
@@ -131,11 +130,21 @@ describe("simulated boards under the three rules", () => {
 		assert.match(`${stage.timeline.lines}`, /board 1: restarts, because its program has read the store without a copy/);
 	});
 
-	it("show a crash in the timeline, and give it no time", async () => {
+	it("show a crash in the timeline", async () => {
 		const stage = await bootAlone(`Timer.set(async () => {\n ${READ}; }, 20_000);`, {});
 		stage.boards.split(stage.boards.all[0]);
 		await stage.pass(30_000);
 		assert.match(`${stage.timeline.lines}`, /board 1: restarts, because nobody has caught \w+ at main.js:3/);
+	});
+
+	it("show the cause of a crash that has waited for the end of an outage", async () => {
+		const sump = `cluster.lead("sump", { allowManyHoldersAfterMs: 0 }); Timer.set(async () => ${READ}, 20_000);`;
+		const stage = await bootAlone(sump, {});
+		stage.boards.split(stage.boards.all[0]);
+		await stage.pass(30_000);
+		stage.repair();
+		await stage.pass(10_000);
+		assert.match(`${stage.timeline.lines}`, /are back.*board 1: restarts, because nobody has caught \w+ at main.js:2/);
 	});
 
 	it("warn of an output that the start of its job has left off", async () => {
