@@ -295,8 +295,8 @@ export class Board implements Connections {
 	}
 
 	/**
-	 * True once the program has started in this boot.
-	 * @internal
+	 * True once the program has started in this boot. It starts when the board has its copy of the store, or after 15 s
+	 * without one, and misses the pulses and commands that come earlier.
 	 */
 	get hasStarted(): boolean {
 		return this.isOn && this.#hasStarted;

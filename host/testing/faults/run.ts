@@ -123,6 +123,8 @@ export async function run(options: RunOptions, programs: Programs, plan: Plan, s
 		// A board that loses power during its very first format needs a person.
 		await boards.until(() => boards.all.every(({ chip }) => chip.nvs.has("identity")));
 		await boards.adoptClients();
+		// A workload may count its presses from the first one on.
+		if (options.workload) await boards.until(() => boards.all.every((board) => board.hasStarted || board.boots > 1));
 		await stage.pass(new Random(seed).below(8000));
 		for (const step of plan(stage)) {
 			if (step.isExtra && !stage.isExtra) await stage.beginExtra();

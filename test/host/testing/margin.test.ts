@@ -15,7 +15,7 @@ async function site(open: (kit: Kit) => Pick<Job, "output" | "token">) {
 		(kit, { id }) => {
 			kits[id] = kit;
 			jobs[id] = open(kits[id]);
-			jobs[id].output(PIN).write(1);
+			jobs[id].output(PIN).follow(() => true);
 		},
 		{ rule },
 	);

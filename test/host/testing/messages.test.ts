@@ -149,7 +149,8 @@ describe("the messages to the owner", () => {
 
 	it("are repeated after some minutes and then daily, through restarts, until the owner has seen them", async () => {
 		const program = { alerts: { remindMinutes: 4 }, entities: {} };
-		const { alarm, ask, boards, messages, page, posted, site, taken, tokens } = await start({}, program);
+		const { alarm, ask, boards, messages, page, posted, sendersListed, site, taken, tokens } = await start({}, program);
+		await sendersListed();
 		const last = boards.all[2];
 		async function restartAll(laterMs: number): Promise<void> {
 			for (const board of boards.all) {

@@ -38,6 +38,8 @@ describe("an output of this board", () => {
 		assert.equal(door.member?.store.keys.size, 0);
 		await blackout(2000);
 		boards.setWifi(false);
+		// The program starts 15 s after the boot.
+		await boards.until(() => isOn(), 13_500);
 		assert.ok(await holds(isOn, 60_000));
 		assert.match(problems(), /^NO_MAJORITY[^\n]*$/);
 		wish.level = 0;

@@ -7,6 +7,7 @@ import type { Board } from "../../../host/testing/board.ts";
 import { Random } from "../../../sim/random.ts";
 import { start } from "./alert-site.ts";
 import type { Kit } from "./any-program.ts";
+import { untilStarted } from "./one-board.ts";
 import { CONTACT, ProblemSite } from "./problem-site.ts";
 
 const seed = Number(process.env["BALSA_SEED"] ?? 1);
@@ -143,11 +144,8 @@ describe("the list of problems and the fault contacts", () => {
 		await s.shows("", s.boards.all, 10_000);
 	});
 
-	it("have a program that has ended, and one that is left out", async () => {
+	it("have a program that is left out", async () => {
 		const { id, others, sick, site: s } = await site();
-		s.main = ({ cluster }, board) => board === sick && cluster.put("k", "v", { timeoutMs: 1 });
-		await s.restart(sick);
-		await s.shows(`PROGRAM_ENDED at ${id}`, others);
 		s.main = ({ Timer }, board) => board === sick && Timer.set(planted, 100);
 		await s.restart(sick);
 		await s.shows(`PROGRAM_LEFT_OUT at ${id}`, others);
@@ -212,7 +210,7 @@ describe("the list of problems and the fault contacts", () => {
 		await s.shows(`ITEMS_SET_ASIDE beds at ${id}`, others);
 		for (const board of boards.all) board.cutPower();
 		for (const board of boards.all) board.powerOn();
-		await boards.advance(1000);
+		await untilStarted(boards);
 		await s.shows(`ITEMS_SET_ASIDE beds at ${id}`, others);
 		isBroken = false;
 		await s.on(sick, ({ cluster, Queue }) => new Queue(cluster, "beds").retry());

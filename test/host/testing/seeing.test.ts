@@ -44,7 +44,7 @@ describe("a test", () => {
 			for (const level of [1, 0]) board.setPin(0, level);
 			notes["sent"] = (notes["sent"] ?? 0) + 1;
 		};
-		const rule = ({ all: [board], notes }: Boards) => void (board.isOn || (notes["excused"] = notes["sent"]));
+		const rule = ({ all: [board], notes }: Boards) => void (board.hasStarted || (notes["excused"] = notes["sent"]));
 		const atEnd = ({ all: [board], notes }: Boards) =>
 			Number(board.cluster.get("litres") ?? 0) >= notes["sent"] - (notes["excused"] ?? 0) - 1;
 		await tried(code, { workload, rule, atEnd, seeds: 8, faults: 4 });

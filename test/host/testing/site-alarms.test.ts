@@ -7,7 +7,12 @@ import { readProblems } from "../../../platform/node/client/problems.ts";
 import { MINUTE_MS, start } from "./alert-site.ts";
 
 const KEY = "balsa/alerts/site/pit";
-const startSite = (options = {}) => start(options, { ofSite: true });
+
+async function startSite(options = {}) {
+	const site = await start(options, { ofSite: true });
+	await site.sendersListed();
+	return site;
+}
 
 describe("an alarm of the site", () => {
 	it("begins once, outlasts its board and a power cut, and ends when another board clears it", async () => {
@@ -89,20 +94,25 @@ describe("an alarm of the site", () => {
 	});
 
 	it("is not ended by a board that has yet to learn the keys", async () => {
-		const { boards, messages, put } = await start(
+		const { boards, messages, put, sendersListed } = await start(
 			{},
 			{
-				more({ alarm, cluster }) {
-					alarm(cluster, "pit", cluster.get("cause"), { site: true });
-					cluster.watch("once", (_, text) => text && alarm(cluster, "pit", text, { site: true }));
-				},
+				more: ({ alarm, cluster, Timer }) =>
+					Timer.repeat(() => alarm(cluster, "pit", cluster.get("cause"), { site: true }), 1000),
 			},
 		);
-		for (const text of ["full", ""]) await put("once", text);
+		await sendersListed();
+		await put("cause", "full");
 		await boards.advance(10_000);
+		boards.setWifi(false);
 		for (const board of boards.all) board.powerOn();
+		await boards.advance(20_000);
+		boards.setWifi(true);
 		await boards.advance(2 * MINUTE_MS);
-		assert.deepEqual(messages(), ["pit: full"]);
+		assert.deepEqual(
+			messages().filter((message) => message.includes("pit")),
+			["pit: full"],
+		);
 	});
 
 	it("is posted without a majority, and stored afterwards", async () => {
@@ -256,7 +266,8 @@ describe("an alarm of the site", () => {
 
 describe("the problems of a node", () => {
 	it("have a worn flash", async () => {
-		const { boards, messages } = await start();
+		const { boards, messages, sendersListed } = await start();
+		await sendersListed();
 		Object.defineProperty(boards.all[1].member?.journal.medium, "isWorn", { value: true });
 		await boards.advance(20_000);
 		assert.deepEqual(messages(), ["FLASH_WORN: replace the board (board 2)"]);

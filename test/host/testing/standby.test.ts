@@ -20,7 +20,7 @@ describe("the page and the alerts", () => {
 						if (failure.endsWith("radio")) chip.nvs.set("program", "needed");
 						cluster.lead("pump").output(4).write(1);
 						Timer.repeat(() => {
-							if (cluster.get("speed") !== "0") return;
+							if (!cluster.isReady || cluster.get("speed") !== "0") return;
 							if (failure === "hangs") hung.add(id);
 							else throw new Error("planted");
 						}, 1000);

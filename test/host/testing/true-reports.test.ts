@@ -321,7 +321,7 @@ describe("the page of the last living board", () => {
 		await boards.advance(25_000);
 		others[0].cutPower();
 		last.powerOn();
-		await boards.advance(10_000);
+		await boards.advance(20_000);
 		assert.match((await ask(last, "GET /state")).text, /^This board cannot/);
 	});
 });
