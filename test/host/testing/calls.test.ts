@@ -18,6 +18,7 @@ describe("the notes of a test with an outage", () => {
 		boards.split(boards.all[0]);
 		await boards.advance(7000);
 		// Only a program that starts without a copy of the store has to wait in `ready`.
+		boards.setInternet(false);
 		boards.all[0].powerOn();
 		await boards.advance(17_000);
 		return notes.join("\n");

@@ -7,6 +7,8 @@ import { leaderOf } from "./any-program.ts";
 const program = new URL("./door.program.js", import.meta.url);
 const [BADGE, VISITOR] = [4, 5];
 const MINUTE_MS = 60_000;
+/** A program waits so long for a copy of the store. */
+const START_MS = 15_000;
 
 async function doors(options: { profile?: "A" | "F"; boards?: number } = {}) {
 	const boards = await Boards.start({ program, key: false, ...options });
@@ -20,7 +22,7 @@ async function bootAlone(boards: Boards, door: Board, pin: number): Promise<numb
 	const levels = new Set<number>();
 	boards.split(door);
 	door.powerOn();
-	await boards.pass(() => levels.add(door.pin(pin)).size > 2, 5000);
+	await boards.pass(() => levels.add(door.pin(pin)).size > 2, START_MS + 5000);
 	return [...levels];
 }
 
@@ -58,7 +60,7 @@ describe("lastKnown after a boot", () => {
 			boards.setWifi(false);
 			typed.type("restart");
 			assert.equal(updated.cluster.declareUnhealthy("a test"), true);
-			await boards.advance(5000);
+			await boards.advance(START_MS + 5000);
 			for (const board of [typed, updated]) assert.deepEqual([board.cluster.isReady, board.pin(BADGE)], [false, 1]);
 		});
 
@@ -94,13 +96,13 @@ describe("lastKnown after a boot", () => {
 		const { boards, leader } = await doors();
 		const [door] = boards.all.filter((board) => board !== leader);
 		await boards.wait(leader.cluster.put("badges/7", "yes"));
-		await boards.wait(leader.cluster.put("badges/visitor", "yes", { ttlSeconds: 30 }));
+		await boards.wait(leader.cluster.put("badges/visitor", "yes", { ttlSeconds: 60 }));
 		await boards.advance(25_000);
 		assert.deepEqual([await bootAlone(boards, door, VISITOR), door.pin(BADGE)], [[0], 1]);
 		boards.heal();
 		await boards.until(() => door.pin(VISITOR) === 1, 10_000);
 		boards.split(door);
-		await boards.advance(65_000);
+		await boards.advance(125_000);
 		assert.deepEqual([door.pin(VISITOR), door.pin(BADGE)], [0, 1]);
 	});
 });

@@ -110,9 +110,10 @@ describe("a simulated board", () => {
 		for (const profile of ["A", "F"] as const)
 			it(`has them before its program runs, in profile ${profile}`, async () => {
 				const code = `${START} cluster.ready().then(() => say(cluster.get("pump/mode"), cluster.get("bytes")));`;
-				const { board, boards, said } = await start(code, { boards: 3, keys, profile });
+				const { board, boards, said } = await startOne(project(code), { boards: 3, keys, profile });
 				assert.deepEqual([boards.nowMs, board.boots], [0, 1]);
-				assert.deepEqual(await said(10_000), ["off,A"]);
+				await boards.advance(10_000);
+				assert.deepEqual(said(), ["off,A"]);
 				assert.equal(await boards.wait(board.cluster.delete("bytes")), true);
 			});
 

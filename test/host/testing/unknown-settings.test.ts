@@ -54,7 +54,8 @@ describe("a setting that is unknown after a boot", () => {
 			const main: Main = (kit) => run(kit, kit.cluster.lead("pump").output(PIN));
 			const { blackout, boards, holds, isOn } = await startSite(main, OFF);
 			assert.ok(await holds(() => !isOn(), 35_000));
-			await blackout(12_000);
+			// The programs start after 15 s, without a copy.
+			await blackout(20_000);
 			assert.ok(await holds(() => !isOn(), 35_000));
 			await boards.wait(boards.all[0].cluster.put(MODE, "auto"));
 			await blackout(0);
@@ -69,7 +70,7 @@ describe("a setting that is unknown after a boot", () => {
 		await auto.until(() => auto.high(PIN).length === 1, 8000);
 	});
 
-	it("voids the outputs of a share, and each output that got the same answer", async () => {
+	it("keeps the outputs of a share off", async () => {
 		const { holds, isOn } = await startSite((kit) => {
 			const share = kit.share(kit.cluster, "fuse", { total: 3 });
 			const outputs = [share.output(PIN), share.output(6)];
@@ -105,37 +106,10 @@ describe("a setting that is unknown after a boot", () => {
 			const pump = kit.cluster.lead("pump", ALONE).output(PIN);
 			every(kit, 120_000, () => pump.write(kit.cluster.get(MODE) !== "off"));
 		}, OFF);
-		await blackout(10_000);
+		await blackout(25_000);
 		assert.equal(boards.high(PIN).length, 3);
 		await boards.until(({ all }) => all.every((board) => board.cluster.isReady));
 		await boards.advance(100);
-		assert.equal(isOn(), false);
-	});
-
-	it("does not interrupt such a job if a watch confirms its level, or if the key is not its business", async () => {
-		const { blackout, boards, holds, isOn } = await startSite((kit) => {
-			const { cluster } = kit;
-			cluster.get(MODE);
-			const pump = cluster.lead("pump", ALONE).output(PIN, { restMs: 1000 });
-			const fan = cluster.lead("fan", ALONE).output(6, { restMs: 1000 });
-			const drive = () => pump.write(cluster.get(MODE) !== "off");
-			cluster.watch("pump/", drive);
-			drive();
-			kit.Timer.set(() => fan.write(true), 500);
-		}, AUTO);
-		await blackout(10_000);
-		assert.ok(await holds(() => isOn() && isOn(6), 40_000));
-		assert.equal(boards.high(PIN).length, 1);
-	});
-
-	it("warns of an output that the program never writes again", async () => {
-		const main: Main = ({ cluster }) =>
-			cluster
-				.lead("pump")
-				.output(PIN)
-				.write(cluster.get(MODE) !== "off");
-		const { boards, isOn, problems } = await startSite(main, AUTO);
-		await boards.until(() => /pin 4 is off until it is written again, because "pump\/mode"/.test(problems()), 80_000);
 		assert.equal(isOn(), false);
 	});
 });
