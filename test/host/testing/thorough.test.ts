@@ -116,7 +116,7 @@ const WRITES: readonly Case[] = [
 	[
 		"adds again after a lost answer",
 		`${PUMP} const count = () => add(cluster, "n", 1, BUG ? { timeoutMs: 20_000 } : {}).catch(count);
-		cluster.read("n").then((n) => n === undefined && count());`,
+		cluster.read("n").then((n) => n === undefined && count(), () => {});`,
 		/the rule does not hold.*its answer is lost/s,
 		{ rule: (boards) => stored(boards, "n") !== "2" },
 	],
@@ -138,7 +138,7 @@ const SETTINGS: readonly Case[] = [
 	],
 	[
 		"throws when it boots with a switch off",
-		`${PUMP} cluster.read("s").then((value) => BUG && value === "off" && stop());`,
+		`${PUMP} cluster.read("s").then((value) => BUG && value === "off" && stop(), () => {});`,
 		/the key s is set to "off".*all boards restart/s,
 		{ entities: { s: { type: "switch" } } },
 	],

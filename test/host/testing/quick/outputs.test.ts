@@ -16,7 +16,9 @@ async function site(options: object = {}, activeLow = false) {
 	const main = (kit: Kit, board: Board) => {
 		const job = kit.cluster.lead("pump", options);
 		const pump = job.output(PIN, { activeLow });
-		pump.write(1);
+		// A written level would begin off in a job with `onStart`.
+		if ("onStart" in options) pump.follow(() => true);
+		else pump.write(1);
 		parts.set(board, { ...kit, job, pump });
 	};
 	const on = (boards: Boards) => boards.all.filter((board) => board.pin(PIN) === (activeLow ? 0 : 1));
