@@ -16,7 +16,7 @@ const ON_A_BOARD = 'import OwnCluster from "balsa"; const cluster = new OwnClust
 /** What the guide's recipes leave to the reader. */
 const AROUND_RECIPES = `import { ageOf, fairShare } from "balsa/recipes"; import Timer from "timer";
 const say = (name) => (value) => trace(name, " ", value, "\\n");
-const [setPilot, setHeater, heater, measuredAmperes] = [say("pilot"), say("heater"), { write: say("heating") }, () => 0];`;
+const [setPilot, setHeater, heater, measuredAmperes] = [say("pilot"), say("heater"), { follow: (level) => say("heating")(level()) }, () => 0];`;
 /** Sends a thermometer's reading to a modem, and prints the answer. */
 const WITH_DEVICES = `import I2C from "embedded:io/i2c"; import Serial from "embedded:io/serial";
 function onReadable() { trace("echo ", new Uint8Array(this.read()).join(), "\\n"); }
@@ -119,7 +119,7 @@ describe("the examples in docstrings", () => {
 
 	it("run to their end on a board, also the other programs of the guide", async () => {
 		const around = `import { ageOf, lastKnown, share } from "balsa/recipes";
-			const [onStart, onStop, heater, warning] = [() => {}, () => {}, { write() {} }, { write() {} }];`;
+			const [onStart, onStop, heater, warning] = [() => {}, () => {}, { follow: (level) => level() }, { follow: (level) => level() }];`;
 		copyFileSync(join(ROOT, "examples/pump/entities.json"), join(folder, "entities.json"));
 		const blocks = ["alerts", "application", "debugging", "page"].flatMap((name) => blocksOf(`docs/${name}.md`));
 		blocks.push(...blocksOf("docs/recipes.md", /lastKnown\(|outputRecord\(/));

@@ -35,6 +35,14 @@ describe("the manual", () => {
 		assert.ok(words <= 15_000, `${words} words: leave something out`);
 	});
 
+	it("states the rules of outputs once, in at most 200 words", () => {
+		const [rules] = page("application.md").split("\n## The three rules\n")[1].split("\n## ");
+		const words = rules.match(/\S+/g) ?? [];
+		assert.ok(words.length <= 200, `${words.length} words`);
+		for (const rule of rules.match(/(?<=^\d\. \*\*)[^*]+/gm) ?? assert.fail("no rules"))
+			assert.equal(matchesIn(new RegExp(RegExp.escape(rule), "g"), MANUAL).length, 1, rule);
+	});
+
 	it("names only npm scripts that exist", () => {
 		const { scripts } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
 		assertAmong(/(?<=npm run )[a-z][\w:-]*/g, Object.keys(scripts));
