@@ -185,6 +185,18 @@ const unfitBoards: SiteFault = async (stage, dice, world) => {
 	await stage.pass(300_000, () => world.nowMs > defects.awaitedMs + 5000 && world.health.isWhole);
 };
 
+/** @param latePerMille how often the router needs longer than the boards to start */
+export async function blackout(stage: Stage, dice: Dice, latePerMille: number): Promise<void> {
+	for (const board of stage.boards.all) board.cutPower();
+	await strike(stage, null, "the site has no power", dice.below(6000));
+	const pauseMs = dice.below(15_000);
+	if (dice.chance(latePerMille)) {
+		stage.boards.setWifi(false);
+		await strike(stage, null, "the router is still starting", dice.below(90_000));
+	}
+	await stage.pass(pauseMs);
+}
+
 const blackoutInAlarm: SiteFault = async (stage, dice, world) => {
 	await victims(stage, dice, world);
 	world.sensors[1].isBad = true;
@@ -226,11 +238,7 @@ export const FAULTS: Readonly<Record<FaultName, SiteFault>> = {
 		board.pause(durationMs);
 		await strike(stage, board, "its program hangs", durationMs);
 	},
-	async blackout(stage, dice) {
-		for (const board of stage.boards.all) board.cutPower();
-		await strike(stage, null, "the site has no power", dice.below(6000));
-		await stage.pass(dice.below(15_000));
-	},
+	blackout: (stage, dice) => blackout(stage, dice, 500),
 	"blackout in an alarm": (stage, dice, world) =>
 		(world.plan.hasAlerts ? blackoutInAlarm : lostRaiser)(stage, dice, world),
 	async internet(stage, dice) {

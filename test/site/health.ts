@@ -1,8 +1,9 @@
 /** What the faults have done to each board. The promises take their conditions from here. */
-import { RESET_POWER_ON, RESETS } from "../../core/text/resets.ts";
+import { RESET_POWER_ON, RESET_SOFTWARE, RESETS } from "../../core/text/resets.ts";
 import type { Board } from "../../host/testing/board.ts";
 import type { Boards } from "../../host/testing/boards.ts";
 import { HOUR_MS } from "../../host/testing/faults/duration.ts";
+import { isJoined } from "../../host/testing/network.ts";
 
 /** Erasing flash blocks a board for less. */
 const HANG_MS = 450;
@@ -12,6 +13,9 @@ const SEARCH_MS = 15_000;
 
 /** A board that lives for less cannot join the Wi-Fi, elect a leader and post. */
 const POSTING_MS = 3000;
+
+/** A board is back in the Wi-Fi so long after its boot. */
+const JOINING_MS = 10_000;
 
 /** A new board has joined its cluster by then. */
 const SETTLING_MS = 20_000;
@@ -30,6 +34,8 @@ export class Health {
 	reachable: readonly Board[] = [];
 	/** Those of them whose program runs. */
 	working: readonly Board[] = [];
+	/** The members that have power and no fault, while the network has none. A restart of their own does not change that. */
+	served: readonly Board[] = [];
 	/** The members that have no power. */
 	dark: readonly Board[] = [];
 	/** The members that have booted since the last step, which may never have seen them without power. */
@@ -56,8 +62,11 @@ export class Health {
 	readonly unstarted = new Set<number>();
 	/** By id: when the program has last thrown or hung, unless the board has been switched on since. */
 	readonly failedMs = new Map<number, number>();
-	/** By id: how often the board has got its power back, and when it has last restarted for any reason. */
-	readonly restarts = new Map<number, { readonly powerCuts: number; readonly lastMs: number }>();
+	/** By id: how often the board has got its power back, when it has last booted, and whether by its own decision. */
+	readonly restarts = new Map<
+		number,
+		{ readonly powerCuts: number; readonly lastMs: number; readonly isOwn: boolean }
+	>();
 	/** By id of each board that has settled in its cluster: its power cuts since, each within an hour of the boot before. */
 	readonly cutsInARow = new Map<number, number>();
 	/** The boards whose last boot was a brown-out. */
@@ -87,10 +96,15 @@ export class Health {
 	}
 
 	crash(id: number, place: Place = "timer"): never {
+		this.noteCrash(id, place);
+		throw plantedError();
+	}
+
+	/** The program has a failure that counts towards safe mode. */
+	noteCrash(id: number, place: Place = "loop"): void {
 		if (place !== "onStart" && place !== "onStop") this.crashed.add(id);
 		this.hasFailed = true;
 		this.failedMs.set(id, this.#nowMs);
-		throw plantedError();
 	}
 
 	noteBoot(id: number, reason: number): void {
@@ -101,7 +115,8 @@ export class Health {
 		else this.brownedOut.delete(id);
 		const inARow = this.cutsInARow.get(id);
 		if (inARow !== undefined) this.cutsInARow.set(id, (this.hasBootedLately(id) ? inARow : 0) + cut);
-		this.restarts.set(id, { powerCuts: (this.restarts.get(id)?.powerCuts ?? 0) + cut, lastMs: this.#nowMs });
+		const powerCuts = (this.restarts.get(id)?.powerCuts ?? 0) + cut;
+		this.restarts.set(id, { powerCuts, lastMs: this.#nowMs, isOwn: reason === RESET_SOFTWARE });
 	}
 
 	/** True if the board's last boot is less than an hour ago by any clock. */
@@ -158,10 +173,21 @@ export class Health {
 			else if (chip.isOnline) this.#onlineMs[id] = nowMs;
 	}
 
+	#followService({ network, nowMs }: Boards): void {
+		const { apart, isolates, links, lossPerMille, members, outOfRange, ssid } = network;
+		const isSound = ssid !== "" && !isolates && lossPerMille + links.size + apart.size + outOfRange.size === 0;
+		this.served = (isSound ? members : []).filter((board) => {
+			const { isOwn, lastMs = 0 } = this.restarts.get(board.id) ?? {};
+			const isIn = isJoined(board) || (isOwn && nowMs < lastMs + JOINING_MS);
+			return isIn && board.isOn && !this.sick.has(board.id) && board.chip.busyUntilMs < nowMs + HANG_MS;
+		});
+	}
+
 	update(boards: Boards): void {
 		const { nowMs } = boards;
 		const { members } = boards.network;
 		this.#followInternet(boards);
+		this.#followService(boards);
 		const reachable = members.filter((board) => this.isAwake(board, nowMs) && !board.isCutOff);
 		const working = reachable.filter(({ id }) => !this.crashed.has(id));
 		const dropouts = this.working.filter((board) => !working.includes(board)).length;

@@ -120,7 +120,9 @@ export async function lockouts(operator: Operator, dice: Dice): Promise<void> {
 	const [first, second] = boards;
 	await leak(operator, dice, first);
 	for (const event of dice.shuffle([leak, reset, heat, outage, outage, update, update, update])) {
+		world.isUpdating = event === update;
 		await event(operator, dice, dice.pick(first, first, second));
+		world.isUpdating = false;
 		// The power may fail right after a latch or a reset.
 		await stage.pass(dice.pick(0, dice.below(8000)));
 	}

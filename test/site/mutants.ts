@@ -22,11 +22,11 @@ export const MUTANTS: readonly { readonly name: string; readonly seed: number; r
 	{
 		name: "a new holder does not rest",
 		seed: 3,
-		edit: { in: "Outputs.begin", find: "this.all[at].rest();", replace: ";" },
+		edit: { in: "Outputs.begin", find: "output.rest();", replace: ";" },
 	},
 	{
 		name: "a lowering needs no confirmation",
-		seed: 13,
+		seed: 56,
 		edit: { in: "Load.change", find: "amount < this.amount", replace: "false" },
 	},
 	{
@@ -294,7 +294,9 @@ export const EPISODE_MUTANTS = [
 	},
 ] as const;
 
-const BOILER = { boiler: { periodMs: 1000 } };
+const BOILER = { boiler: { periodMs: 1000, writes: "on each change" } } as const;
+const EACH_READ_IS_EARLY = { in: "Runtime.noteRead", find: "!this.side.isReady", replace: "true" };
+const ERROR_GOES_ON = { in: "Supervisor.goesOn", find: "runtime.isWindingDown", replace: "true" };
 const MIXER: Partial<Plan> = { mixer: { namesCauses: true }, faults: ["lockouts"] };
 
 /** Mistakes that need a boiler or a mixer, each with the promise that it breaks, and the site that shows it. */
@@ -311,22 +313,44 @@ export const MACHINE_MUTANTS: readonly {
 		site: { ...BOILER, faults: ["mistake in a watch"] },
 	},
 	{
-		name: "an output outlives a loop that an outage has ended",
+		name: "an output outlives a loop that a full store has ended",
 		promise: 21,
-		edit: { in: "Outputs.expectWrites", find: "this.all[at].expectWrite(errorMs)", replace: "void 0" },
+		edit: ERROR_GOES_ON,
 		site: { ...BOILER, freeKeys: 0, faults: ["rejected write"] },
 	},
 	{
-		name: "a missing setting passes for a value",
+		name: "a level outlives a loop that an outage has ended",
+		promise: 31,
+		edit: ERROR_GOES_ON,
+		site: { ...BOILER, faults: ["long outage"] },
+	},
+	{
+		name: "no restart follows a read without a copy",
 		promise: 22,
-		edit: { in: "Guesses.judge", find: "this.stands(claim)", replace: "true" },
-		site: { boiler: { periodMs: 10_000 }, faults: ["switched off"] },
+		edit: { in: "Supervisor.onEarlyRead", find: "runtime.isWindingDown", replace: "true" },
+		site: {
+			boiler: { periodMs: 10_000, writes: "on each change", keepsMode: true },
+			seed: 3,
+			faults: ["switched off"],
+		},
 	},
 	{
-		name: "a board whose loop has ended keeps its job",
+		name: "a job with onStart keeps the level of its last run",
+		promise: 32,
+		edit: { in: "Outputs.begin", find: "!onStart", replace: "true" },
+		site: { boiler: { periodMs: 1000, writes: "after a purge" }, faults: ["blackout", "router", "router"] },
+	},
+	{
+		name: "the boiler stays cold while the boards keep restarting",
 		promise: 23,
-		edit: { in: "Fitness.look", find: "fault?.text ?? this.stall?.error", replace: "fault?.text" },
-		site: { ...BOILER, freeKeys: 0, faults: ["rejected write"] },
+		edit: EACH_READ_IS_EARLY,
+		site: { ...BOILER, faults: ["switched off"] },
+	},
+	{
+		name: "a board restarts after a read of its copy",
+		promise: 33,
+		edit: EACH_READ_IS_EARLY,
+		site: { ...BOILER, faults: [] },
 	},
 	{
 		name: "a crash is not listed",
@@ -335,10 +359,10 @@ export const MACHINE_MUTANTS: readonly {
 		site: { ...BOILER, faults: ["mistake in a loop"] },
 	},
 	{
-		name: "the error of an outage is a crash",
+		name: "the crash of an outage counts towards safe mode",
 		promise: 25,
-		edit: { in: "Supervisor.excuses", find: "excuse === undefined", replace: "true" },
-		site: { ...BOILER, faults: ["long outage"] },
+		edit: { in: "Supervisor.survives", find: "!this.isLeftOut", replace: "false" },
+		site: { ...BOILER, seed: 3, faults: ["long outage"] },
 	},
 	{
 		name: "a reset is not saved",

@@ -1,5 +1,6 @@
 /** What a seed draws: a site, its program, its world and its faults. */
 import type { Age } from "../old-flash.ts";
+import { type Habits, WRITES } from "./boiler.ts";
 import { Dice } from "./dice.ts";
 import { EPISODES } from "./episodes.ts";
 import { drawNight, type Night } from "./timetable.ts";
@@ -185,8 +186,8 @@ export function drawPlan(seed: number) {
 		hasButton: false,
 		/** If it is set, the program watches its sensor, its loads and its loop. */
 		watchdogMs: undefined as number | undefined,
-		/** A machine whose program has no safety option, and the pause of its loop. */
-		boiler: undefined as { readonly periodMs: number } | undefined,
+		/** A machine whose program has no safety option. */
+		boiler: undefined as Habits | undefined,
 		/** A machine that latches a fault. Its program names the causes, or keeps them apart without them. */
 		mixer: undefined as { readonly namesCauses: boolean } | undefined,
 		remindMinutes: causes.includes("dropped post") ? 4 : undefined,
@@ -231,9 +232,14 @@ function withDefects(dice: Dice, plan: Plan): Plan {
 	return { ...plan, faults, watchdogMs: dice.pick(2000, 10_000) };
 }
 
+function drawHabits(dice: Dice): Habits {
+	const [periodMs, writes] = [dice.pick(1000, 10_000), dice.pick(...WRITES)];
+	return { periodMs, writes, keepsMode: dice.chance(500), awaits: dice.chance(700) };
+}
+
 function withBoiler(dice: Dice, plan: Plan): Plan {
 	const faults = [...dice.shuffle([...MISTAKES]).slice(0, 2), ...plan.faults.slice(-1)];
-	return { ...plan, faults, boiler: { periodMs: dice.pick(1000, 10_000) } };
+	return { ...plan, faults, boiler: drawHabits(dice) };
 }
 
 function withMixer(dice: Dice, plan: Plan): Plan {
@@ -242,9 +248,10 @@ function withMixer(dice: Dice, plan: Plan): Plan {
 	return { ...plan, faults: ["lockouts", ...plan.faults.slice(-1)], mixer, old };
 }
 
-/** Gives some sites a boiler or a mixer, whose troubles take the place of all faults but the last. */
+/** Gives some sites a boiler or a mixer, whose troubles take the place of all faults but the last. Others get a boiler amid their faults. */
 function withMachine(dice: Dice, plan: Plan): Plan {
-	if (plan.hasOperator || plan.isRestless || plan.faults.includes("recurring") || !dice.chance(500)) return plan;
+	if (plan.hasOperator || plan.isRestless || plan.faults.includes("recurring")) return plan;
+	if (!dice.chance(500)) return { ...plan, boiler: dice.maybe(500, drawHabits(dice)) };
 	const freeKeys = plan.freeKeys ?? dice.maybe(250, dice.below(6));
 	return dice.pick(withBoiler, withMixer)(dice, { ...plan, dividesBySetting: false, freeKeys });
 }

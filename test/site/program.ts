@@ -3,11 +3,11 @@ import assert from "node:assert/strict";
 import type Timer from "timer";
 import type { Cluster } from "../../application/cluster.ts";
 import type * as Recipes from "../../application/recipes/all.ts";
-import { BAD_MODE, MODE } from "./boiler.ts";
 import { FUSE_AMPERES, type Garage } from "./garage.ts";
 import { plantedError } from "./health.ts";
 import { LEAK, TOO_HOT } from "./mixer.ts";
 import { ALARM_TEXT } from "./sensor.ts";
+import { log, thermostat } from "./thermostat.ts";
 import { HEATERS_AMPERES, heaterAmperes, NOTICE_MS, OLD_BOARD, PINS, SETTING, UNWIRED, type World } from "./world.ts";
 
 export type Kit = typeof Recipes & {
@@ -94,7 +94,7 @@ const pumpWithAlarms: Feature = (kit, world, id) => {
 	const { alarms, pump } = world.plan;
 	const drive = pumping(kit, world, "pump", pump.restMs, { seconds: pump.seconds, ...callbacks(kit, world, id) });
 	const sensors = world.sensors.filter(({ board = id }) => board === id);
-	const warmMs = world.nowMs && world.nowMs + (alarms?.site?.warmUpMs ?? 0);
+	const warmMs = world.health.restarts.has(id) ? world.nowMs + (alarms?.site?.warmUpMs ?? 0) : 0;
 	return () => {
 		const judgesRooms = drive().token > 0 || !alarms?.areOfHolder;
 		for (const sensor of sensors) {
@@ -264,42 +264,9 @@ const readings: Feature = ({ ageOf, cluster }, world, id) => {
 	};
 };
 
-/** Writes a line of a log. In a store that is meant to be full, it takes any room that it can get. */
-function log({ cluster }: Kit, world: World): Promise<unknown> {
-	world.noteWork();
-	return cluster.put(world.plan.freeKeys === undefined ? "filler" : `filler ${cluster.id} ${world.nowMs}`, "");
-}
-
 /** Nobody catches the errors of these writes. */
 const logger: Feature = (kit, world) => {
 	if (world.plan.boiler || world.plan.mixer) kit.Timer.repeat(() => void (world.isLively && log(kit, world)), LOG_MS);
-	return undefined;
-};
-
-/** The obvious program, against the manual's advice: it has no option, and catches nothing. */
-const thermostat: Feature = (kit, world, id) => {
-	const { cluster, Timer } = kit;
-	const { boiler, health, plan } = world;
-	if (!plan.boiler) return undefined;
-	const { periodMs } = plan.boiler;
-	const burner = cluster.lead("boiler", { seconds: plan.pump.seconds }).output(PINS.boiler);
-	const noteEnd = (error: unknown) => {
-		world.note(`board ${id}: a rejected write ends the boiler's loop`);
-		boiler.ended.add(id);
-		boiler.untold.add(id);
-		throw error;
-	};
-	const control = async () => {
-		for (;;) {
-			health.strike(id, "loop", Timer);
-			burner.write(cluster.get(MODE) !== "off");
-			if (boiler.logging.has(id)) await log(kit, world).catch(noteEnd);
-			await new Promise((resolve) => Timer.set(resolve, periodMs));
-		}
-	};
-	boiler.ended.delete(id);
-	cluster.watch(MODE, (_, mode) => (mode === BAD_MODE ? health.crash(id, "watch") : health.strike(id, "watch", Timer)));
-	void control();
 	return undefined;
 };
 
@@ -359,11 +326,11 @@ export function main(kit: Kit, world: World, id: number): void {
 	if (plan.events?.hasClock) kit.timeOfDay(cluster);
 	if (plan.hasContact) kit.faultContact(cluster, PINS.contact);
 	if (id === OLD_BOARD) return leftOver(kit, world);
+	health.noteStart(id);
+	world.displays.delete(id);
 	const ticks = FEATURES.map((begin) => begin(kit, world, id));
 	if (plan.hasButton) kit.onPress(cluster, BUTTON, () => world.act());
-	health.noteStart(id);
 	cluster.watch(SETTING, (_, value) => world.displays.set(id, value));
-	world.displays.delete(id);
 	Timer.repeat(() => {
 		health.strike(id, "timer", Timer);
 		if (plan.dividesBySetting && world.displays.get(id) === "0") health.crash(id);

@@ -6,12 +6,13 @@ import type { Boards } from "../../host/testing/boards.ts";
 import { TRUE_EVENTS } from "./events.ts";
 import { countUnproven, FITNESS_PROMISES, takeoverMsOf } from "./fitness.ts";
 import { FALLING_MS } from "./garage.ts";
+import { HEATING_PROMISES, NEVER_OVERHEATS, PURGE_COMES_FIRST } from "./heating.ts";
 import type { SitePromise } from "./judge.ts";
 import { LOCKOUT_PROMISES } from "./lockouts.ts";
-import { MISTAKE_PROMISES } from "./mistakes.ts";
 import { OWNERS_PROMISES, PATIENCE_MS, STANDING_IS_TOLD, TRUE_POSTS } from "./owner.ts";
 import { TRUE_PAGE } from "./page.ts";
 import { wordsFor } from "./phone.ts";
+import { NO_NEEDLESS_RESTART, PROGRAM_STARTS } from "./restarts.ts";
 import { endLagMsOf, isListed, mayBeSetAside, mayBeWarning, truthOf } from "./truth.ts";
 import { HEATERS_AMPERES, heaterAmperes, PINS, STEP_MS, UNWIRED, type World } from "./world.ts";
 
@@ -42,7 +43,8 @@ const WITHIN_TOTAL: SitePromise = {
 		const heaters = plan.hasHeaters ? all.filter((board) => board.pin(PINS.heater) === 0) : [];
 		const heating = heaters.reduce((sum, { id }) => sum + heaterAmperes(plan.seed, id), 0);
 		// A pin that is active low reads 0 until a program has opened it.
-		if (heating > HEATERS_AMPERES && nowMs > SECOND) judge.fail(`the heaters draw ${heating} A`);
+		const isOpen = judge.latch("a heater's pin is open", heaters.length < all.length, false);
+		if (heating > HEATERS_AMPERES && isOpen) judge.fail(`the heaters draw ${heating} A`);
 		for (const phase of garage?.phases ?? []) {
 			const isLeftOn = replaced?.board.pin(PINS.charger) && phase.cars.some((car) => car.plan.id === replaced.id);
 			const drawn = phase.amperes + (isLeftOn ? leftOverAmperes : 0);
@@ -82,7 +84,7 @@ function isOwnerWarned(world: World, boards: Boards, namesWork: (subject: string
 
 const WORK_GETS_DONE: SitePromise = {
 	sentence:
-		"While a majority works, a job starts within its lease, three elections and its rest, also in a full store. If the store has room, a dose starts within two minutes, and a car that fits within three. A sick board may lose the job before it has written its record, which costs one more takeover. After crashes or restarts, the leases of fair shares may fill the store until their loads have had 11 s to fall. A job for many holders needs no majority. If work stays undone for longer, the owner is told within ten minutes and three rests.",
+		"While a majority works, a job starts within its lease, three elections and its rest, also in a full store. If the store has room, a dose starts within two minutes, and a car that fits within three. A sick board may lose the job before it has written its record, which costs one more takeover. After crashes or restarts, the leases of fair shares may fill the store until their loads have had 11 s to fall. A job for many holders needs no majority, and outlasts an uncaught error of an outage or a full store. If work stays undone for longer, the owner is told within ten minutes and three rests.",
 	check(world, boards, judge) {
 		const { garage, health, needsWater, nowMs, orders, plan, whimMs } = world;
 		const { pump, sump } = plan;
@@ -102,10 +104,12 @@ const WORK_GETS_DONE: SitePromise = {
 			if ((health.isCalm || !isGone) && !isOwnerWarned(world, boards, (subject) => tellsOfNoPump(world, subject)))
 				judge.allow(10 * MINUTE + 3 * pump.restMs, "the owner does not learn that no pump runs");
 		}
+		const { ended } = world.boiler;
 		const isAwake = boards.network.members.every(
-			(board) => health.isAwake(board, nowMs) && !health.crashed.has(board.id),
+			(board) => health.isAwake(board, nowMs) && (!health.crashed.has(board.id) || ended.has(board.id)),
 		);
-		if (sump && isSteady && areFit && lacks(PINS.sump) && (health.isCalm || (isAwake && boards.network.ssid === "")))
+		const mustGoOn = isAwake && (boards.network.ssid === "" || ended.size > 0);
+		if (sump && isSteady && areFit && lacks(PINS.sump) && (health.isCalm || mustGoOn))
 			judge.allow(sump.afterMs + 2 * sump.restMs + 20 * SECOND, "no sump pump runs");
 		if (!isSteady || !health.isCalm || plan.freeKeys !== undefined) return;
 		const undone = orders.findIndex(({ doneMs, isAccepted }) => isAccepted && !doneMs);
@@ -214,9 +218,13 @@ export const PROMISES = [
 	TRUE_EVENTS,
 	...OWNERS_PROMISES,
 	...FITNESS_PROMISES,
-	...MISTAKE_PROMISES,
+	...HEATING_PROMISES,
+	PROGRAM_STARTS,
 	...LOCKOUT_PROMISES,
 	STANDING_IS_TOLD,
 	TRUE_POSTS,
 	TRUE_PAGE,
+	NEVER_OVERHEATS,
+	PURGE_COMES_FIRST,
+	NO_NEEDLESS_RESTART,
 ];

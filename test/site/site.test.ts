@@ -21,7 +21,7 @@ async function pass(plan: Plan, options?: RunOptions) {
 
 /** The site of a seed, with the faults and the traits that a test needs. */
 function siteOf(seed: number, faults: Plan["faults"], traits: Partial<Plan> = {}): Plan {
-	return { ...drawLife(seed), faults, ...traits };
+	return { ...drawLife(seed), boiler: undefined, faults, ...traits };
 }
 
 /** Blank boards with chargers, alarms and messages, which an operator adopts. */

@@ -19,7 +19,16 @@ import type { Plan } from "./plan.ts";
 import { Readings } from "./readings.ts";
 import { Sensor } from "./sensor.ts";
 
-export const PINS = Object.freeze({ pump: 4, sump: 5, heater: 6, charger: 7, boiler: 18, mixer: 19, contact: 10 });
+export const PINS = Object.freeze({
+	pump: 4,
+	sump: 5,
+	heater: 6,
+	charger: 7,
+	boiler: 18,
+	fan: 3,
+	mixer: 19,
+	contact: 10,
+});
 export const SETTING = "speed";
 export const HEATERS_AMPERES = 32;
 export const STEP_MS = 100;
@@ -115,6 +124,8 @@ export class World {
 	losses = 0;
 	/** True during a procedure, in which the owner sets nothing that crashes the program. */
 	isOperated = false;
+	/** True while a board gets an image and tries it. */
+	isUpdating = false;
 	/** A replaced board that has had the time to switch its load off, the id that it had, and what that load may draw. */
 	replaced: { readonly board: Board; readonly id: number } | undefined;
 	leftOverAmperes = 0;
@@ -245,6 +256,7 @@ export class World {
 		phone.misbehaves = this.isLively && this.plan.server !== "works";
 		if (!health.isCalm || health.working.length + health.dark.length < boards.network.members.length) this.noteWork();
 		this.#measure(boards);
+		if (this.plan.boiler) this.boiler.step(boards.high(PINS.boiler).length > 0, STEP_MS);
 		if (this.isLively && this.nowMs % 1000 === 0) for (const text of this.#happenings()) this.note(text);
 		for (const sensor of this.sensors) sensor.step(this, boards);
 	}
