@@ -43,6 +43,11 @@ class Program {
 		]).catch(fail);
 	}
 
+	losePower(): void {
+		this.held.pump = this.held.fuse = 0;
+		this.item = undefined;
+	}
+
 	/** Holds the job or its share for a while, again and again, so that each board hands over to others. */
 	async #takeTurns(name: "pump" | "fuse", amount: number): Promise<void> {
 		const { cluster, delay, share } = this.#kit;
@@ -127,6 +132,7 @@ async function roll(): Promise<void> {
 	// Board 1 returns to the release once, as after a failed trial.
 	for (const id of [1, 2, 1, 3, 4, 5, 1]) {
 		await stopProducing(programs[id - 1]);
+		programs[id - 1].losePower();
 		boards.swap(id);
 		await boards.advance(1000);
 		// Each build in turn loses the network while it holds the job.

@@ -4,4 +4,6 @@
 export const WITH_UPGRADE_STEP: Readonly<Record<string, RegExp>> = {};
 
 /** By what it was. The user docs of the previous release did not show it. */
-export const NEVER_SHOWN: Readonly<Record<string, RegExp>> = {};
+export const NEVER_SHOWN: Readonly<Record<string, RegExp>> = {
+	"a Leadership of one's own, which `transaction` has always refused": /^type balsa Leadership\.isRunning is new/,
+};

@@ -16,6 +16,7 @@ async function boot(golden: Golden, ids = [1, 2, 3]) {
 	loadBoards(golden, "latched", site);
 	for (const id of ids) site.board(id).powerOn();
 	await boards.advance(15_000);
+	await boards.until(() => ids.every((id) => made.has(id)), 1000);
 	const listed = async (wanted: string) => {
 		let list: readonly Problem[] = [];
 		await site.run(2, ({ cluster, problems }) => problems(cluster, (now) => (list = now)));
