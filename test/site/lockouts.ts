@@ -75,6 +75,8 @@ const update: Event = async (operator, dice, board) => {
 	await stage.pass(dice.between(2000, 5000));
 	images.natives.install();
 	await restart();
+	// To the command, the trial begins when the program has made its `Cluster`.
+	await stage.boards.until(() => !world.health.unstarted.has(id));
 	const trialMs = world.nowMs;
 	await stage.pass(3000);
 	// The command's look at the jobs lets them start.

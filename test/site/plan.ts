@@ -248,7 +248,10 @@ function withMixer(dice: Dice, plan: Plan): Plan {
 	return { ...plan, faults: ["lockouts", ...plan.faults.slice(-1)], mixer, old };
 }
 
-/** Gives some sites a boiler or a mixer, whose troubles take the place of all faults but the last. Others get a boiler amid their faults. */
+/**
+ * Gives some sites a boiler or a mixer, whose troubles take the place of all faults but the last. Some others get a boiler,
+ * and keep their faults.
+ */
 function withMachine(dice: Dice, plan: Plan): Plan {
 	if (plan.hasOperator || plan.isRestless || plan.faults.includes("recurring")) return plan;
 	if (!dice.chance(500)) return { ...plan, boiler: dice.maybe(500, drawHabits(dice)) };
