@@ -2,7 +2,7 @@
  * An application for an ESP32 that runs a member with only the library. Most programs want the module `balsa` instead.
  *
  * 1. Flash Balsa's firmware, and make the boards a cluster with `balsa adopt` or the console (docs/esp32.md).
- * 2. Flash this program without erasing the flash: `mcconfig -m -p esp32 ssid=NAME password=WORD`.
+ * 2. Flash this program without erasing the flash: `mcconfig -m -p esp32/nodemcu ssid=NAME password=WORD`.
  */
 import { PROFILE_M } from "core/limits";
 import { LEADER } from "core/raft/data/role";

@@ -32,13 +32,17 @@ export const SIMULATED: Readonly<Record<string, string>> = Object.freeze({
 	time: "time",
 	sntp: "sntp",
 	"embedded:provider/builtin": "provider",
+	"embedded:system": "system",
 	...Object.fromEntries(
 		["analog", "digital", "i2c", "pulsecount", "pwm", "serial", "smbus"].map((name) => [`embedded:io/${name}`, name]),
 	),
 });
 
 /** The SDK's modules in C below its drivers. Each is simulated by the file of its name, and has these exports. */
-export const BELOW_DRIVERS: Exported = Object.freeze({ crc: ["default", "CRC8", "CRC16"], onewire: ["default"] });
+export const BELOW_DRIVERS: Exported = Object.freeze({
+	crc: ["default", "CRC8", "CRC16", "CRC32"],
+	onewire: ["default"],
+});
 
 /** A module of its own, so that the devices are connected before the top level of the program runs. */
 const DEVICES = "./connect-devices";

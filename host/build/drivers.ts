@@ -5,6 +5,7 @@ import { Refusal } from "../../platform/node/refusal.ts";
 import { readModule } from "../system/text-file.ts";
 import { findSdk, whereSought } from "./moddable/installed.ts";
 import { isBalsas, type Locator, type Manifest, type Part, readManifest } from "./moddable/manifest.ts";
+import { findTooOld } from "./moddable/release.ts";
 
 const SDK = "$(MODDABLE)";
 /** What mcconfig and the SDK's manifest_base.json define. The SDK keeps its name until a path is known to be a driver's. */
@@ -14,6 +15,8 @@ const PREDEFINED = Object.freeze({
 	MODULES: `${SDK}/modules`,
 	COMMODETTO: `${SDK}/modules/commodetto`,
 	PIU: `${SDK}/modules/piu`,
+	EMBEDDED: `${SDK}/modules/embedded`,
+	IO: `${SDK}/modules/embedded/io`,
 	PLATFORM: "esp32",
 });
 /** The folders with drivers, and with the modules that they import. The rest of the SDK is the platform below them. */
@@ -55,11 +58,14 @@ class DriverLocator implements Locator {
 	/** The reasons why a driver may be missing. */
 	readonly problems = new Set<string>();
 	readonly #sdk = findSdk();
+	/** Its drivers may measure in other units than those that a build takes. */
+	readonly #tooOld = this.#sdk && findTooOld(this.#sdk);
 	readonly #variables = new Map<string, string>(Object.entries(PREDEFINED));
 
 	onPart({ build, path }: Part): void {
 		for (const [given, value] of Object.entries(build ?? {})) {
 			const name = given.replace(/ \?=$/, "");
+			if (name !== given && this.#variables.has(name)) continue;
 			const ofShell = name === given ? undefined : process.env[name];
 			const text = this.#expanded(String(value));
 			this.#variables.set(name, ofShell ?? (text.startsWith("./") ? resolve(dirname(path)) + text.slice(1) : text));
@@ -88,6 +94,7 @@ class DriverLocator implements Locator {
 				`${given}, but ${unknown} has no value here. Set it in "build" of the manifest, or in the shell.`,
 			);
 		else if (!isOfSdk) return resolve(dirname(part.path), text);
+		else if (this.#tooOld !== undefined) this.problems.add(this.#tooOld);
 		else if (this.#sdk !== undefined) return resolve(this.#sdk) + text.slice(SDK.length);
 		else if (!OF_DRIVERS.test(text)) this.#blame(part, `${notSimulated(`${given}, which`)}.`);
 		else

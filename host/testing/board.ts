@@ -157,7 +157,7 @@ export class Board implements Connections {
 	#hasStarted = false;
 	/** The first failed call of this boot that nobody has caught, in the words of the timeline. Its crash may wait. */
 	#crash = "";
-	/** True from a call of `System.restart` until the boot. */
+	/** True from a call of `device.system.restart` until the boot. */
 	#isRestarting = false;
 
 	/** @internal */
@@ -165,14 +165,10 @@ export class Board implements Connections {
 		this.id = id;
 		this.chip = chip;
 		this.#bench = bench;
-		const programTimers = () => this.#monitor?.timers;
 		this.#wiring = new LooseWiring({
 			onDevice: (device, part) => bench.onDevice(this, device, part),
 			get timers() {
 				return chip.timers;
-			},
-			get programTimers() {
-				return programTimers();
 			},
 			restart: () => {
 				chip.cutPower();

@@ -30,12 +30,6 @@
 #if !defined(CONFIG_ESP_BROWNOUT_DET_LVL) || !RESETS_IN_TIME(CONFIG_ESP_BROWNOUT_DET_LVL)
 #error "balsa: this sdkconfig lets the chip program flash below 2.7 V. `npm run sdkconfig -- TARGET` makes a safe one."
 #endif
-/* The SDK compiles for a C3 on every RISC-V chip, but ESP-IDF has functions for atomics only where the chip lacks them. */
-#if defined(CONFIG_IDF_TARGET_ESP32C6) && !defined(__riscv_atomic)
-#error "balsa: an ESP32-C6 links only with its atomic instructions. `npm run sdkconfig -- TARGET` prints C_FLAGS_SUBPLATFORM."
-#elif defined(CONFIG_IDF_TARGET_ESP32C3) && defined(__riscv_atomic)
-#error "balsa: an ESP32-C3 has no atomic instructions. Unset C_FLAGS_SUBPLATFORM."
-#endif
 
 /* milliseconds(): time since boot. The 64-bit counter of microseconds is corrected after light sleep and never wraps. */
 void xs_balsa_milliseconds(xsMachine *the)

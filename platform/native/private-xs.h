@@ -3,7 +3,7 @@
  * is included. If not, C must use only the public xsmc.h.
  *
  * The version of XS does not tell: SDK 7.2 and 8.2 have the same one, and keep `this` at different offsets of a frame.
- * So the manifest compares the release of the SDK, and sets BALSA_SDK_CHECKED (host/build/moddable/release.ts). The engine
+ * So the manifest compares a fingerprint, and sets BALSA_SDK_CHECKED (host/build/moddable/fingerprint.mjs). The engine
  * of the emulated boards is pinned, and is recognized by its platform header.
  */
 #ifndef BALSA_PRIVATE_XS_H

@@ -1,5 +1,5 @@
 /**
- * The pins and units that a program can use on each chip. The sources are soc_caps.h and the GPIO tables of ESP-IDF 6.0,
+ * The pins and units that a program can use on each chip. The sources are soc_caps.h and the GPIO tables of ESP-IDF 6,
  * and _analog.c, _pwm.c and each target's provider.js in the Moddable SDK.
  */
 
@@ -19,8 +19,6 @@ export interface ChipModel {
 	/** Each needs a receiver and a transmitter of the RMT. */
 	readonly oneWireBuses: number;
 	readonly pulseCounters: number;
-	/** True if the plain target has `device.io.PulseCount`. Otherwise a program must import the class. */
-	readonly providesPulseCount?: boolean;
 	readonly pwmBits: number;
 	/** The lowest PWM frequency for each resolution from 8 bits on. */
 	readonly pwmLowestHz: readonly number[];
@@ -35,23 +33,23 @@ export type ChipName = (typeof CHIP_NAMES)[number];
 export const CHIP_MODELS: Readonly<Record<ChipName, ChipModel>> = {
 	esp32: {
 		name: "ESP32", pins: [[0, 5], [12, 23], [25, 27], [32, 39]], lastOutput: 33, analogPins: [[32, 39]],
-		i2cBuses: 2, oneWireBuses: 4, pulseCounters: 8, providesPulseCount: true, pwmBits: 20, pwmLowestHz: [65, 33, 17, 9, 5, 3, 2],
-		defaults: { analog: { pin: 33 }, i2c: { data: 21, clock: 22 }, serial: { port: 1, receive: 3, transmit: 1 }, pin: { button: 0, led: 2 } },
+		i2cBuses: 2, oneWireBuses: 4, pulseCounters: 8, pwmBits: 20, pwmLowestHz: [65, 33, 17, 9, 5, 3, 2],
+		defaults: { analog: { pin: 33 }, i2c: { data: 21, clock: 22 }, serial: { port: 1, receive: 3, transmit: 1 }, pin: { button: 0, buttonA: 0, led: 2 } },
 	},
 	esp32c3: {
 		name: "ESP32-C3", pins: [[0, 11], [18, 21]], lastOutput: 21, analogPins: [[0, 4]],
 		i2cBuses: 1, oneWireBuses: 2, pulseCounters: 0, pwmBits: 14, pwmLowestHz: [71, 36, 18, 9, 5, 3, 2],
-		defaults: { analog: { pin: 1 }, i2c: { data: 2, clock: 3 }, serial: { port: 1, receive: 4, transmit: 5 }, pin: { button: 0, led: 10 } },
+		defaults: { analog: { pin: 1 }, i2c: { data: 2, clock: 3 }, serial: { port: 1, receive: 4, transmit: 5 }, pin: { button: 9, buttonA: 9, led: 8 } },
 	},
 	esp32c6: {
 		name: "ESP32-C6", pins: [[0, 23]], lastOutput: 23, analogPins: [[0, 6]],
 		i2cBuses: 1, oneWireBuses: 2, pulseCounters: 4, pwmBits: 20, pwmLowestHz: [65, 33, 17, 9, 5, 3, 2],
-		defaults: { analog: { pin: 0 }, i2c: { data: 6, clock: 7 }, serial: { port: 0, receive: 17, transmit: 16 }, pin: { button: 9 } },
+		defaults: { analog: { pin: 0 }, i2c: { data: 6, clock: 7 }, serial: { port: 0, receive: 17, transmit: 16 }, pin: { button: 9, buttonA: 9, led: 8 } },
 	},
 	esp32s3: {
 		name: "ESP32-S3", pins: [[0, 21], [33, 48]], lastOutput: 48, analogPins: [[1, 10]],
-		i2cBuses: 2, oneWireBuses: 4, pulseCounters: 4, providesPulseCount: true, pwmBits: 14, pwmLowestHz: [68, 34, 17, 9, 5, 3, 2],
-		defaults: { analog: { pin: 1 }, i2c: { data: 4, clock: 5 }, serial: { port: 0, receive: 44, transmit: 43 }, pin: { button: 0 } },
+		i2cBuses: 2, oneWireBuses: 4, pulseCounters: 4, pwmBits: 14, pwmLowestHz: [68, 34, 17, 9, 5, 3, 2],
+		defaults: { analog: { pin: 1 }, i2c: { data: 4, clock: 5 }, serial: { port: 0, receive: 44, transmit: 43 }, pin: { button: 0, buttonA: 0, led: 48 } },
 	},
 };
 
@@ -59,5 +57,5 @@ export const CHIP_MODELS: Readonly<Record<ChipName, ChipModel>> = {
 // biome-ignore format: a table
 export const ANY_CHIP: ChipModel = {
 	...CHIP_MODELS.esp32c6, name: "", pins: [[0, 63]], lastOutput: 63, analogPins: [[0, 20], [25, 27], [32, 39]], i2cBuses: 2,
-	oneWireBuses: 4, pulseCounters: 8, providesPulseCount: true,
+	oneWireBuses: 4, pulseCounters: 8,
 };

@@ -16,6 +16,11 @@ export interface TimerClock {
 	delay(milliseconds: number): void;
 }
 
+/** @returns the interval that `Timer.repeat` takes for a given one */
+export function intervalOf(repeatMs: number): number {
+	return (repeatMs | 0) > 0 ? repeatMs : 1;
+}
+
 export class Timers {
 	readonly #clock: TimerClock;
 	/** null is a timer that was cleared. Only `fire` removes it, because callbacks clear timers too. */
@@ -34,7 +39,8 @@ export class Timers {
 	}
 
 	repeat(callback: Timer["callback"], repeatMs: number): Timer {
-		return this.set(callback, repeatMs, repeatMs);
+		const intervalMs = intervalOf(repeatMs);
+		return this.set(callback, intervalMs, intervalMs);
 	}
 
 	/** @param times the delay, and the interval after it. Without both, the timer waits until it is scheduled again */
@@ -58,7 +64,8 @@ export class Timers {
 	}
 
 	delay(delayMs: number): void {
-		this.#clock.delay(Math.max(0, delayMs | 0));
+		if (!(delayMs >= 0 && delayMs <= 0x7fffffff)) throw new RangeError("invalid delay: give 0 or more milliseconds");
+		this.#clock.delay(delayMs | 0);
 	}
 
 	/**

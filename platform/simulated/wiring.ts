@@ -41,8 +41,6 @@ export interface DS18B20 {
 export interface Platform {
 	/** The timers of this boot. */
 	readonly timers: Timers;
-	/** The module `timer` as the program gets it, if the host keeps the program's timers apart. */
-	readonly programTimers?: Pick<Timers, "clear" | "set"> | undefined;
 	/** Resets the board at once. */
 	restart?(): never;
 	/** `Time.ticks`, before it wraps. */

@@ -12,6 +12,9 @@ import { readingsOf, writeSensorProject } from "./sensors-page.ts";
 const SENSORS = "modules/drivers/sensors";
 const [HEATER, FAN] = [18, 19];
 
+/** What an SHT3x sends at 25 °C and 95 %, each with its checksum. */
+const DAMP = [0x66, 0x66, 0x93, 0xf3, 0x33, 0x22];
+
 const problemsOf = (work: Promise<unknown>) =>
 	work.then(
 		() => [],
@@ -43,10 +46,12 @@ export async function loadEach(sdk: string, folder: string): Promise<string[]> {
 }
 
 async function play(program: string): Promise<void> {
-	const goal = ({ all }: Boards) => all.every((board) => !board.isOn || readingsOf(board) === "-2.5,40");
+	const goal = ({ all }: Boards) => all.every((board) => !board.isOn || readingsOf(board) === "-2.5,0.4");
 	const boards = await Boards.start({ program, boards: 1, key: false, strict: true });
 	const [board] = boards.all;
 	await boards.until(() => goal(boards) && board.pin(HEATER) && !board.pin(FAN));
+	board.attachI2C(0x44, { read: () => DAMP });
+	await boards.until(() => readingsOf(board)?.startsWith("-2.5,0.95") === true && board.pin(FAN));
 	board.attachOneWire(2, [{ celsius: 20, holdsBus: true }]);
 	board.attachI2C(0x44, null);
 	await boards.until(() => readingsOf(board) === "," && !board.pin(HEATER) && board.pin(FAN));
@@ -67,5 +72,5 @@ export async function measureExamples(folder: string): Promise<string[]> {
 	symlinkSync(ROOT, join(folder, "node_modules/balsa"));
 	const { freeBytes, output } = await measureMemory(join(folder, "manifest.json"), { minutes: 1 });
 	console.log(`  ${freeBytes} bytes stay free`);
-	return output.includes("readings -2.5,40,1500") ? [] : [`the readings are wrong:\n${output}`];
+	return output.includes("readings -2.5,0.4,1500") ? [] : [`the readings are wrong:\n${output}`];
 }

@@ -23,12 +23,13 @@ import {
 } from "../../host/build/moddable/findings.ts";
 import { contentsOf, readManifest } from "../../host/build/moddable/manifest.ts";
 import { writePreload } from "../../host/build/moddable/preload.ts";
-import { findUnchecked } from "../../host/build/moddable/release.ts";
+import { findTooOld, findUnchecked } from "../../host/build/moddable/release.ts";
 import { writeSettings } from "../../host/build/moddable/sdkconfig.ts";
 import { assignsFields } from "../../host/build/toolchain/plain-fields.ts";
 import { ROOT } from "../../host/paths.ts";
 import { npmCommand } from "../../host/terminal/npm-command.ts";
 import { loadEach, measureExamples, testExamples } from "./check-drivers.ts";
+import { findChanged, writeHashes } from "./followed-files.ts";
 import { judgeSize, linkedBytes } from "./image-sizes.ts";
 import { addTools, BALSA, installPackage, NEW, PROJECTS, SENSORS, writeProject } from "./package/projects.ts";
 import { compileForRiscv } from "./riscv.ts";
@@ -44,6 +45,7 @@ const OF_EXTRAS = EXTRAS.map(({ manifest }) => join(ROOT, "firmware/manifests", 
 const TARGETS = ["esp32/esp32c3", "esp32/esp32c6", "esp32/esp32s3"];
 /** It has the largest images, so their sizes are checked for it. */
 const LARGEST = "esp32/esp32c6";
+const PLAIN_ESP32 = "esp32/nodemcu";
 /** All four chips, with either console, with settings of their own or none, and with PSRAM. */
 const BOARDS = ["esp32c3_cdc", "xiao_esp32c3", "xiao_esp32s3", "esp32c6", "m5stack_core2", "esp32s3", "wrover_kit"];
 /** The folders of the manifests that a build may write. Each includes the next. */
@@ -100,7 +102,7 @@ function judge(sdk: string, folder: string, manifest: string, target: string, is
 	const built = STAGES.map((stage) => join(folder, stage, "manifest.json")).find(existsSync) ?? manifest;
 	printSizes(build);
 	const { creation, first, modules } = readManifest(built, target);
-	const { hasMoreRam } = chipOf(target.replace("esp32/", ""));
+	const { hasMoreRam } = chipOf(target === PLAIN_ESP32 ? "esp32" : basename(target));
 	// An application with only the library decides about the target's LED itself.
 	const problems = [
 		...settingsOf(build, first !== "main", hasMoreRam),
@@ -120,15 +122,15 @@ function judge(sdk: string, folder: string, manifest: string, target: string, is
 
 function settingsCase(sdk: string, scratch: string, target: string): Case {
 	const check = () => {
-		const { SDKCONFIGPATH } = writeSettings(sdk, scratch, target, { profile: "M" }).variables;
-		return settingsOf(configure(sdk, scratch, MANIFEST, "settings", target, SDKCONFIGPATH));
+		const { BALSA_SDKCONFIG } = writeSettings(sdk, scratch, target, { profile: "M" }).variables;
+		return settingsOf(configure(sdk, scratch, MANIFEST, "settings", target, BALSA_SDKCONFIG));
 	};
 	return { title: `settings ${target}`, check };
 }
 
 /** The firmware of `npm run build:esp32`. */
 function firmwareCases(sdk: string, scratch: string, name: string, manifest: string): Case[] {
-	const [folder, target] = [join(scratch, name), "esp32"];
+	const [folder, target] = [join(scratch, name), PLAIN_ESP32];
 	return [false, true].map((interpreter) => ({
 		title: `${name} ${target} ${interpreter ? "plain" : "default"}`,
 		async check() {
@@ -155,7 +157,7 @@ function projectCases(sdk: string, scratch: string, name: string): Case[] {
 			if (problems.length > 0 || !(isPlain || target === LARGEST)) return problems;
 			const build = buildIn(folder, target);
 			const bytes = linkedBytes(build) + (isPlain ? 0 : compactBytes(sdk, folder, target));
-			const hasIo = contentsOf(read(build.makefile), sdk).modules.has("platform/moddable/io/classes");
+			const hasIo = /\/config\/(analog|i2c|pulsecount|pwm|serial|spi)\.xsb:/.test(read(build.makefile));
 			const { fits, line } = judgeSize({ bytes, hasIo, isPlain, project: name });
 			console.log(`  ${line}`);
 			return fits ? [] : [line];
@@ -171,12 +173,13 @@ function projectCases(sdk: string, scratch: string, name: string): Case[] {
 
 function* casesOf(sdk: string, scratch: string, applications: boolean): Generator<Case> {
 	const table = (name: string) => read(join(ROOT, `platform/moddable/${name}.csv`));
+	yield { title: "followed files", check: () => findChanged(sdk) };
 	yield { title: "partitions", check: () => findPartitions(table("partitions"), "factory") };
 	yield { title: "partitions for updates", check: () => findPartitions(table("partitions-ota"), "ota_1", 8) };
 	yield* BOARDS.map((board) => settingsCase(sdk, scratch, `esp32/${board}`));
 	yield {
 		title: "options of tsc",
-		check: () => findFieldOptions(configure(sdk, scratch, MANIFEST, "options", "esp32")),
+		check: () => findFieldOptions(configure(sdk, scratch, MANIFEST, "options", PLAIN_ESP32)),
 	};
 	yield* firmwareCases(sdk, scratch, "firmware", MANIFEST);
 	if (!applications) return;
@@ -198,6 +201,8 @@ async function problemsOf({ check }: Case): Promise<string[]> {
 }
 
 async function check(sdk: string, scratch: string, applications: boolean, only = /./): Promise<number> {
+	const tooOld = findTooOld(sdk);
+	if (tooOld !== undefined) throw new BuildFailed(tooOld);
 	const unchecked = findUnchecked(sdk);
 	if (unchecked !== undefined) console.error(`${unchecked} The check of the compact code is left out.`);
 	const cases = [...casesOf(sdk, scratch, applications)].filter(
@@ -221,10 +226,16 @@ const options = npmCommand("check -- moddable", "Checks the firmware with the to
 		(text) => new RegExp(text),
 	)
 	.option("--write-preload", "only update the lists of preloaded modules in the manifests")
+	.option("--write-hashes", "only record the SDK's files that stand-ins follow, after you have read their changes")
 	.parse()
-	.opts<{ applications: boolean; only?: RegExp; writePreload?: boolean }>();
+	.opts<{ applications: boolean; only?: RegExp; writeHashes?: boolean; writePreload?: boolean }>();
 if (options.writePreload)
 	console.log(
 		`the manifests preload ${[LIBRARY, LSM, MANIFEST, PROFILE_F, BOARD, APPLICATION, ...OF_EXTRAS].reduce((sum, path) => sum + writePreload(path), 0)} modules`,
 	);
+else if (options.writeHashes)
+	process.exitCode = await withSdk((sdk) => {
+		writeHashes(sdk);
+		return 0;
+	});
 else process.exitCode = await withSdk((sdk, scratch) => check(sdk, scratch, options.applications, options.only));

@@ -17,4 +17,4 @@ console.error(
 	`${translated.length} functions are translated, and ${refused.length} stay with the engine's interpreter.`,
 );
 console.error("Run this command again after each change of the sources.");
-console.log(`mcconfig -m -p esp32 ${relative(process.cwd(), join(folder, "manifest.json"))}`);
+console.log(`mcconfig -m -p esp32/nodemcu ${relative(process.cwd(), join(folder, "manifest.json"))}`);

@@ -9,7 +9,7 @@ import { findLink } from "../../host/build/moddable/findings.ts";
 /** Each rest is 30,000 to 50,000 more than in those images, for another compiler. The large one has TLS and the page. */
 const SMALL_SLOT = { layout: "--flash 4", bytes: 1_835_008, restBytes: 1_060_000 };
 const LARGE_SLOT = { layout: "one slot", bytes: 3_080_192, restBytes: 1_380_000 };
-/** The C that manifest-io.json brings: the classes of the SDK, and the drivers of ESP-IDF. */
+/** The C of all the SDK's classes for hardware, with the drivers of ESP-IDF. */
 const IO_BYTES = 95_000;
 /** The projects whose default image fits the slots of `--flash 4`. */
 const IN_SMALL_SLOTS = ["new-javascript", "new-typescript", "door", "pump"];
@@ -17,7 +17,7 @@ const IN_SMALL_SLOTS = ["new-javascript", "new-typescript", "door", "pump"];
 export interface Measured {
 	readonly project: string;
 	readonly isPlain: boolean;
-	/** True if it has manifest-io.json. */
+	/** True if it has such a class beside `Digital`. */
 	readonly hasIo: boolean;
 	/** Of all that is preloaded, and of the compact code. */
 	readonly bytes: number;

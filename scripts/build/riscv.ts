@@ -10,7 +10,7 @@ export const RISCV_COMPILER = [`${RISCV.tools}gcc`].find((name) => spawnSync(nam
 const NEWLIB = "/usr/include/newlib";
 /** The headers of the C library are Debian's, of newlib where it has that. */
 const C_LIBRARY = existsSync(NEWLIB) ? ["-isystem", NEWLIB] : ["--specs=picolibc.specs"];
-/** As the SDK compiles for each chip of RISC-V. */
+/** As the SDK compiles for a C3. */
 export const RISCV_FLAGS = ["-march=rv32imc", "-mabi=ilp32", "-Os", ...C_LIBRARY];
 
 /** What the engine's headers need of ESP-IDF's. Translated code uses nothing of them. */

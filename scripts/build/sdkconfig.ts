@@ -18,11 +18,10 @@ process.exitCode = await withSdk((sdk, scratch) => {
 	const variant = command.opts<Variant>();
 	// This refuses a flash that is too small for the profile.
 	layoutOf({ ...variant, target, manifest: join(ROOT, manifestOf(variant)) });
+	const settings = writeSettings(sdk, scratch, target, variant);
 	const unchecked = findUnchecked(sdk);
 	if (unchecked !== undefined) console.error(`${unchecked} ${PORTABLE_IMAGE}`);
-	console.log(
-		shellPrefix(sdk) + mcconfigLine(writeSettings(sdk, scratch, target, variant), target, manifestOf(variant)),
-	);
+	console.log(shellPrefix(sdk) + mcconfigLine(settings, target, manifestOf(variant)));
 	console.error("That command ends in a monitor, which holds the port. Leave it with Ctrl-] before `balsa adopt`.");
 	return 0;
 });

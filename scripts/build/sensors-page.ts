@@ -19,7 +19,7 @@ export function copyDrivers(folder: string): void {
 }
 
 /**
- * Writes a project whose program prints its readings each second, as in "readings 40,1500".
+ * Writes a project whose program prints its readings each second, as in "readings 0.4,1500".
  * @param readings those of the examples to take
  * @returns the path of its main file
  */

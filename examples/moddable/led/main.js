@@ -6,7 +6,7 @@
  *
  * 1. Flash examples/pump, which has profile A. Type `format` with `--no-key` on each console
  *    (docs/esp32-console.md): a client on a `SharedNetwork` cannot have a key.
- * 2. Flash this program without erasing the flash: `mcconfig -m -p esp32 ssid=NAME password=WORD`.
+ * 2. Flash this program without erasing the flash: `mcconfig -m -p esp32/nodemcu ssid=NAME password=WORD`.
  */
 import Digital from "embedded:io/digital";
 import { Client } from "core/client/client";

@@ -1,6 +1,6 @@
 /**
- * The types of the ECMA-419 classes on an ESP32, for the SDK's build and for tsconfig-application.json. manifest-io.json
- * puts them in the place of the SDK's own, which refuse correct programs: for example each `new SMBus`, and most calls of `close`.
+ * The types of the ECMA-419 classes on an ESP32, for tsconfig-application.json. npm has the SDK's typings only in an old
+ * release, which refuses correct programs. A build for a chip takes those of the installed SDK, so these accept no more.
  */
 declare module "balsa:io" {
 	export type Bytes = ArrayBufferLike | Uint8Array | Uint8ClampedArray | Int8Array | DataView;
@@ -23,7 +23,7 @@ declare module "embedded:io/digital" {
 		pin: number;
 		mode: number;
 		activeLow?: boolean;
-		initialValue?: number;
+		initialValue?: 0 | 1;
 		/** `Digital.Rising`, `Digital.Falling` or their sum: the edges that call `onReadable`. */
 		edge?: number;
 		onReadable?(this: Digital): void;
@@ -40,7 +40,7 @@ declare module "embedded:io/digital" {
 		static readonly Falling: number;
 		constructor(options: DigitalOptions);
 		read(): 0 | 1;
-		write(level: number | boolean): void;
+		write(level: number): void;
 	}
 }
 
@@ -102,7 +102,6 @@ declare module "embedded:io/i2c" {
 		hz: number;
 		address: number;
 		port?: number;
-		pullup?: boolean;
 		timeout?: number;
 	}
 	export default class I2C extends IO<"buffer"> {
@@ -126,7 +125,7 @@ declare module "embedded:io/smbus" {
 		readUint16(register: number, bigEndian?: boolean): number;
 		writeUint16(register: number, value: number, bigEndian?: boolean): void;
 		readBuffer(register: number, byteLength: number): ArrayBuffer;
-		readBuffer(register: number, into: Bytes): number;
+		readBuffer(register: number, into: Bytes): void;
 		writeBuffer(register: number, bytes: Bytes): void;
 		receiveByte(): number;
 		sendByte(command: number): void;
@@ -139,7 +138,7 @@ declare module "embedded:io/serial" {
 	import type { Bytes, IO, Options } from "balsa:io";
 	export interface SerialOptions extends Options<"number" | "buffer"> {
 		baud: number;
-		port?: number;
+		port: number;
 		receive?: number;
 		transmit?: number;
 		onReadable?(this: Serial, byteLength: number): void;
@@ -159,6 +158,7 @@ declare module "embedded:provider/builtin" {
 	import type Analog from "embedded:io/analog";
 	import type Digital from "embedded:io/digital";
 	import type I2C from "embedded:io/i2c";
+	import type PulseCount from "embedded:io/pulsecount";
 	import type PWM from "embedded:io/pwm";
 	import type Serial from "embedded:io/serial";
 	import type SMBus from "embedded:io/smbus";
@@ -168,14 +168,16 @@ declare module "embedded:provider/builtin" {
 			readonly Analog: typeof Analog;
 			readonly Digital: typeof Digital;
 			readonly I2C: typeof I2C;
+			readonly PulseCount: typeof PulseCount;
 			readonly PWM: typeof PWM;
 			readonly Serial: typeof Serial;
 			readonly SMBus: typeof SMBus;
 		};
 		readonly pin: Readonly<Record<string, number>>;
-		readonly Analog: { readonly default: { io: typeof Analog; pin: number } };
-		readonly I2C: { readonly default: { io: typeof I2C; data: number; clock: number; port?: number } };
-		readonly Serial: { readonly default: { io: typeof Serial; receive: number; transmit: number; port?: number } };
+		readonly analog: { readonly default: { io: typeof Analog; pin: number } };
+		readonly i2c: { readonly default: { io: typeof I2C; data: number; clock: number; port?: number } };
+		readonly serial: { readonly default: { io: typeof Serial; receive: number; transmit: number; port: number } };
+		readonly system: { restart?(): never; sleep?(delayMs: number): void };
 	}
 	const device: Device;
 	export default device;

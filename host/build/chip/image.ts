@@ -9,6 +9,8 @@ import type { Plan } from "../../../platform/qemu/chip/plan";
 import { CHIP_MODELS } from "../../../platform/simulated/chips.ts";
 import { NATIVE, QEMU, ROOT } from "../../paths.ts";
 import { BELOW_DRIVERS, devicesOf, SIMULATED } from "../board-modules.ts";
+import type { Needs } from "../completion/needs.ts";
+import { PROVIDER } from "../completion/uses.ts";
 import { driversOf } from "../drivers.ts";
 import { linkBoard } from "../emulated/build.ts";
 import { nativesOf } from "../moddable/imports.ts";
@@ -91,7 +93,7 @@ function sdkStandIn(name: string, { config }: Manifest): string {
 	if (name in BELOW_DRIVERS)
 		return `export { ${BELOW_DRIVERS[name].map((each) => `${exportOf(name + each)} as ${each}`)} } from "${CHIP}";`;
 	const value = name in SIMULATED ? `chip.${exportOf(name)}` : `chip.SDK[${quoted(name)}]`;
-	const global = name === "embedded:provider/builtin" ? `globalThis.device = ${value};` : "";
+	const global = name === PROVIDER ? `globalThis.device = ${value};` : "";
 	return `import * as chip from "${CHIP}"; export default ${value}; ${global}`;
 }
 
@@ -104,12 +106,12 @@ function codeOf({ code, path }: Module, translated: string): string {
 }
 
 /**
- * @param completed the path of the project's manifest with all that its program needs
+ * @param needs with the path of the completed manifest
  * @param folder an empty one, for the sources and the result
  * @returns the path of the ELF file
  */
 export async function buildChipImage(
-	completed: string,
+	{ hasDevice, manifest: completed }: Needs,
 	target: Target | undefined,
 	plan: Plan,
 	folder: string,
@@ -118,7 +120,9 @@ export async function buildChipImage(
 	const translated = join(folder, "translated");
 	const { manifest, natives } = await translate(completed, target?.target ?? "esp32", translated);
 	const drivers = driversOf(completed, target?.target);
-	const loaded = [...loadedBy(manifest, drivers)];
+	const loaded = [
+		...loadedBy({ ...manifest, preload: [...(hasDevice ? [PROVIDER] : []), ...manifest.preload] }, drivers),
+	];
 	const preloadedDrivers = loaded
 		.map(([name]) => name)
 		.filter((name) => !manifest.modules.has(name) && drivers.preload.includes(name));

@@ -147,7 +147,9 @@ export function measureMemory(path: string, options: MemoryOptions): Promise<Mem
 	const { journal, minutes, report = () => {} } = options;
 	return inFolder(async (folder) => {
 		const target = targetIn(dirname(path));
-		const completed = writeCompleted(join(folder, "completed"), needsOf(path, target?.target), target?.chip);
+		// The SDK's modules have stand-ins here.
+		const needs = { ...needsOf(path, target?.target), ofSdk: [] };
+		const completed = writeCompleted(join(folder, "completed"), needs, target?.chip);
 		const { creation, modules } = readManifest(completed, target?.target);
 		const kind = /profile-(\w+)\.js$/.exec(modules.get("balsa") ?? "")?.[1];
 		const isClient = kind === "client";
@@ -159,7 +161,7 @@ export function measureMemory(path: string, options: MemoryOptions): Promise<Mem
 			);
 		if (target !== undefined) checkPools(creation, target.chip);
 		const plan = { minutes, periods: minutes * PERIODS_PER_MINUTE, room: ROOM, ...adopted(isClient) };
-		const elf = await buildChipImage(completed, target, plan, realpathSync(folder), report);
+		const elf = await buildChipImage({ ...needs, manifest: completed }, target, plan, realpathSync(folder), report);
 		const flash = join(folder, "flash");
 		writeFlash(flash, journalOf(profile, journal?.hasKey ?? true));
 		const { isTimedOut, output } = await outputOf(elf, flash, options);

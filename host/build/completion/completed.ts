@@ -6,6 +6,8 @@ import type { Creation } from "../toolchain/memory.ts";
 import type { Needs } from "./needs.ts";
 import { poolsOf } from "./pools.ts";
 
+const BASE = "$(MODDABLE)/examples/manifest_base.json";
+
 /** @returns only what differs, so that pools from a manifest that only mcconfig can read still count */
 function changes(from: Partial<Creation>, to: Creation): object {
 	const size = (value: unknown) => Object(value).initial ?? value;
@@ -14,7 +16,8 @@ function changes(from: Partial<Creation>, to: Creation): object {
 
 /** @returns the path of the new manifest, or of the project's own if that lacks nothing @throws as `poolsOf` */
 export function writeCompleted(folder: string, needs: Needs, chip?: string): string {
-	const { additions, isPlain, manifest, parts, profile } = needs;
+	const { isPlain, manifest, ofSdk, parts, profile } = needs;
+	const additions = [...(ofSdk.length > 0 ? [BASE, ...ofSdk] : []), ...needs.additions];
 	const creation = profile === undefined ? {} : changes(creationIn(parts), poolsOf(needs, profile, chip));
 	const config = isPlain ? { plainProgram: "1" } : undefined;
 	if (!config && additions.length === 0 && Object.keys(creation).length === 0) return manifest;

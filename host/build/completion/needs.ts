@@ -8,17 +8,22 @@ import { driversOf } from "../drivers.ts";
 import { chipOf } from "../moddable/chips.ts";
 import { EXTRAS, type Extra } from "../moddable/extras.ts";
 import { type Part, PROFILE_MANIFESTS, type Profile } from "../moddable/manifest.ts";
-import { IO_GLOBAL, NOT_PLAIN, usesOf } from "./uses.ts";
+import { NOT_PLAIN, PROVIDER, usesOf } from "./uses.ts";
 
-const IO = "manifest-io.json";
-/** What that manifest brings. Every image has `Digital`. */
-const OF_IO = [
-	...["analog", "i2c", "pulsecount", "pulsewidth", "pwm", "serial", "smbus", "spi"].map(
-		(name) => `embedded:io/${name}`,
-	),
-	...["listener", "tcp", "udp"].map((name) => `embedded:io/socket/${name}`),
-	...["embedded:provider/builtin", "sntp", IO_GLOBAL],
-];
+/** By module: the SDK's manifests that bring it. Every image has `Digital`, and `device` has each class that the image has. */
+const OF_SDK: Readonly<Record<string, readonly string[]>> = Object.freeze({
+	...Object.fromEntries([
+		...["analog", "i2c", "pulsecount", "pulsewidth", "pwm", "serial", "spi"].map((name) => [
+			`embedded:io/${name}`,
+			[`$(IO)/${name}`],
+		]),
+		...["listener", "tcp", "udp"].map((name) => [`embedded:io/socket/${name}`, ["$(IO)/socket"]]),
+	]),
+	"embedded:io/smbus": ["$(IO)/i2c"],
+	"embedded:system": ["$(EMBEDDED)/system"],
+	[PROVIDER]: ["$(IO)", "$(EMBEDDED)/system"],
+	sntp: ["$(MODULES)/network/sntp"],
+});
 
 export interface Needs {
 	/** The path of the project's manifest. */
@@ -33,6 +38,10 @@ export interface Needs {
 	readonly additions: readonly string[];
 	/** True for a member whose whole program passes `isPlainProgram`. */
 	readonly isPlain: boolean;
+	/** The SDK's manifests that a build for a chip must add, with the variables of manifest_base.json. */
+	readonly ofSdk: readonly string[];
+	/** True if the program uses the global `device`, or its module. */
+	readonly hasDevice: boolean;
 }
 
 export const includes = (parts: readonly Part[], name: string): boolean =>
@@ -50,20 +59,21 @@ export function needsOf(manifest: string, target?: string, main?: string): Needs
 	const drivers = driversOf(manifest, target);
 	const { modules, parts } = drivers;
 	const program = main ?? modules.get("main");
-	const uses = program === undefined ? new Set() : usesOf(program, drivers);
+	const uses = program === undefined ? new Set<string>() : usesOf(program, drivers);
 	const profile = (Object.keys(PROFILE_MANIFESTS) as Profile[]).find((each) =>
 		includes(parts, PROFILE_MANIFESTS[each]),
 	);
 	const extras = EXTRAS.filter((extra) => uses.has(extra.module) || includes(parts, extra.manifest));
 	if (profile === "client" && extras.length > 0)
 		throw new Refusal("NOT_A_MEMBER", `${extras[0].module} is only for members; leave it out of a client board.`);
-	const wanted = [...(OF_IO.some((name) => uses.has(name)) ? [IO] : []), ...extras.map((extra) => extra.manifest)];
+	const wanted = extras.map((extra) => extra.manifest);
 	// They come from the same copy of Balsa as the profile. A project with only the library chooses its own.
 	const base = profile && parts.find((part) => includes([part], PROFILE_MANIFESTS[profile]));
 	const additions = wanted.flatMap((name) => (base && !includes(parts, name) ? `${dirname(base.path)}/${name}` : []));
 	const isRead = program !== undefined && !parts.some(includesGit);
 	const isPlain = profile !== undefined && profile !== "client" && isRead && !uses.has(NOT_PLAIN);
-	return { manifest, parts, profile, extras, additions, isPlain };
+	const ofSdk = new Set(Object.keys(OF_SDK).flatMap((name) => (base && uses.has(name) ? OF_SDK[name] : [])));
+	return { manifest, parts, profile, extras, additions, isPlain, ofSdk: [...ofSdk], hasDevice: uses.has(PROVIDER) };
 }
 
 /** @throws Refusal SMALL_CHIP */

@@ -7,14 +7,13 @@ import type { Drivers } from "../drivers.ts";
 import { withoutNatives } from "../moddable/native-syntax.ts";
 import { isPlainProgram } from "../project.ts";
 
-/** Stands for the globals of ECMA-419 among the names of modules. */
-export const IO_GLOBAL = "$globalOfEcma419";
-/** Stands for the options `radio` and `machine` among them. */
+/** Stands for the options `radio` and `machine` among the names of modules. */
 export const NOT_PLAIN = "$radioOrMachine";
+/** The module of the global `device`. */
+export const PROVIDER = "embedded:provider/builtin";
+const DEVICE = "$globalOfEcma419";
 /** esbuild replaces only a global, so a variable of the same name does not count. */
-const DEFINE = Object.fromEntries(
-	["device", "System"].flatMap((name) => [name, `globalThis.${name}`]).map((name) => [name, IO_GLOBAL]),
-);
+const DEFINE = Object.freeze({ device: DEVICE, "globalThis.device": DEVICE });
 /** The ways to load a module whose name is computed. */
 const COMPUTED = /\b(importNow|(Shared)?Worker|Compartment)\b|\bimport\((?!"[^"]*"\))/;
 
@@ -28,7 +27,7 @@ function namesIn(path: string, all: Iterable<string>): string[] {
 		const [{ text }] = outputFiles;
 		return [
 			...Object.values(metafile.outputs)[0].imports.map((each) => each.path),
-			...(text.includes(IO_GLOBAL) ? [IO_GLOBAL] : []),
+			...(text.includes(DEVICE) ? [PROVIDER] : []),
 			...(isPlainProgram(text) ? [] : [NOT_PLAIN]),
 			...(COMPUTED.test(text) ? all : []),
 		];
@@ -47,7 +46,7 @@ function fileOf(stem: string): string | undefined {
 
 /**
  * @param main the path of the program's main module
- * @returns the names of the modules that it imports and its manifest lacks, with IO_GLOBAL and NOT_PLAIN if it uses those
+ * @returns the names of the modules that it imports and its manifest lacks, with PROVIDER for `device`, and NOT_PLAIN
  */
 export function usesOf(main: string, { modules, preload, unsimulated }: Drivers): Set<string> {
 	const files = new Set([main, ...preload.flatMap((name) => modules.get(name) ?? [])]);
@@ -58,7 +57,7 @@ export function usesOf(main: string, { modules, preload, unsimulated }: Drivers)
 			const folder = dirname(name.startsWith(".") ? importer : main);
 			const file = modules.get(name.replace(/^\.\/|\.m?js$/g, "")) ?? fileOf(resolve(folder, name));
 			if (file !== undefined) files.add(file);
-			else if (!unsimulated.has(name)) uses.add(name);
+			else if (name === PROVIDER || !unsimulated.has(name)) uses.add(name);
 		}
 	return uses;
 }

@@ -1,5 +1,5 @@
 /** The part of a build that needs no ESP-IDF: the SDK checks the types, compiles the modules and preloads them. */
-import { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, existsSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { type Build, configure, JOBS, run } from "../moddable/build.ts";
 import { findSmallHeap } from "../moddable/heap.ts";
@@ -20,7 +20,10 @@ function compileTypeScript({ bytecode, environment, makefile }: Build, assigns: 
 	const [work, base] = [dirname(makefile), join(bytecode, "tsconfig-base.json")];
 	if (rules.length < 2 || !existsSync(base)) return;
 	const compilerOptions = { rootDir: "/", outDir: join(work, "all"), sourceMap: false };
-	const files = rules.map(([, , source]) => source);
+	// Each module's own settings name the typings of the target and of `device`, behind the module.
+	const [settings] = globSync("**/*-tsconfig.json", { cwd: bytecode });
+	const typings: string[] = JSON.parse(readFileSync(join(bytecode, settings), "utf8")).files.slice(1);
+	const files = [...rules.map(([, , source]) => source), ...typings];
 	writeFileSync(join(work, "tsconfig.json"), JSON.stringify({ extends: base, compilerOptions, files }));
 	run("tsc", assigns ? ["--useDefineForClassFields", "false"] : [], environment, work);
 	for (const [, output, source] of rules) {
@@ -34,7 +37,7 @@ export async function checkModules(sdk: string, scratch: string, folder: string,
 	rmSync(folder, { recursive: true, force: true });
 	const { chip, manifest, variables } = await prepare(sdk, scratch, folder, order);
 	for (const line of findSmallHeap({ ...order, manifest }, chip)) order.warn(line);
-	const build = configure(sdk, scratch, manifest, folder, order.target, variables.SDKCONFIGPATH, order.environment);
+	const build = configure(sdk, scratch, manifest, folder, order.target, variables.BALSA_SDKCONFIG, order.environment);
 	const header = join(build.sdkconfig, "../build/config");
 	mkdirSync(header, { recursive: true });
 	// ESP-IDF's own configuration step would write this file; the script's part of the build only waits for it.

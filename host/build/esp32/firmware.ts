@@ -61,20 +61,6 @@ function judge(chip: string, work: string, folder: string, order: Order): Image 
 }
 
 /**
- * The goal `build` would add the components while CMake already runs. The SDK adds all of them to one file at the same
- * time, so that each run is certain only of one more.
- */
-function addComponents(components: readonly string[], make: (goal: string) => string): void {
-	try {
-		for (const _ of components) make("dependencies");
-	} catch (error) {
-		if (!(error instanceof BuildFailed)) throw error;
-		const advice = `ESP-IDF fetches ${components.join(" and ")} for each build, which needs the internet.`;
-		throw new BuildFailed(`${error.message}\n${advice}`, error.output);
-	}
-}
-
-/**
  * Replaces all that `folder` has. The output of the tools is in its build.log, also after a failure.
  * @throws BuildFailed then the folder has no files to flash
  */
@@ -86,12 +72,9 @@ export async function buildImage(sdk: string, scratch: string, folder: string, o
 	const log = join(folder, "build.log");
 	let printed = "";
 	try {
-		const { chip, components, manifest, variables } = await prepare(sdk, scratch, output, order);
-		const options = ["-p", target, "-o", output, manifest, ...values];
-		const make = (goal: string) =>
-			run("mcconfig", ["-m", "-t", goal, ...options], { ...environmentOf(sdk, environment), ...variables }, output);
-		addComponents(components, make);
-		printed = make("build");
+		const { chip, manifest, variables } = await prepare(sdk, scratch, output, order);
+		const options = ["-m", "-t", "build", "-p", target, "-o", output, manifest, ...values];
+		printed = run("mcconfig", options, { ...environmentOf(sdk, environment), ...variables }, output);
 		return judge(chip, workIn(output, target), folder, { ...order, manifest });
 	} catch (error) {
 		if (!(error instanceof BuildFailed)) throw error;

@@ -27,8 +27,6 @@ export interface Order {
 interface Prepared extends Settings {
 	/** The path of the manifest to build. */
 	readonly manifest: string;
-	/** Those that ESP-IDF fetches from its registry, such as "espressif/onewire_bus^1.0.2". */
-	readonly components: readonly string[];
 }
 
 type Wish = Pick<Order, "flash" | "manifest" | "target">;
@@ -63,8 +61,6 @@ export function layoutOf(order: Wish): "F" | "M" {
  */
 export async function prepare(sdk: string, scratch: string, work: string, order: Order): Promise<Prepared> {
 	const { interpreter, manifest, target, warn } = order;
-	const unchecked = findUnchecked(sdk);
-	if (unchecked !== undefined) warn(`${unchecked} ${PORTABLE_IMAGE}`);
 	// They need esbuild, which most commands do without.
 	const { needsOf } = await import("../completion/needs.ts");
 	const { writeCompleted } = await import("../completion/completed.ts");
@@ -73,7 +69,9 @@ export async function prepare(sdk: string, scratch: string, work: string, order:
 	checkSlots(extras, order.flash);
 	for (const extra of extras) extra.prepare?.();
 	const variant = { ...order, extras, profile: layoutOf(order), isClient: includes(order, "manifest-client.json") };
-	const plain = { ...writeSettings(sdk, scratch, target, variant, work), manifest, components: [] as string[] };
+	const plain = { ...writeSettings(sdk, scratch, target, variant, work), manifest };
+	const unchecked = findUnchecked(sdk);
+	if (unchecked !== undefined) warn(`${unchecked} ${PORTABLE_IMAGE}`);
 	const tested = targetIn(dirname(manifest))?.chip ?? plain.chip;
 	if (tested !== plain.chip)
 		warn(`this build is for an ${plain.chip}, but the tests simulate an ${tested}: change "target" in manifest.json`);
@@ -87,7 +85,6 @@ export async function prepare(sdk: string, scratch: string, work: string, order:
 		if (hasTree(makefile)) throw new Refusal("SMALL_STACK", problem);
 		warn(`SMALL_STACK: ${problem}`);
 	}
-	plain.components = Array.from(makefile.matchAll(/add-dependency "(.*?)"/g), ([, name]) => name);
 	const contents = contentsOf(makefile, sdk);
 	plain.manifest = withJsonModules(join(work, "json"), completed, contents);
 	if (interpreter || unchecked !== undefined) return plain;

@@ -1,11 +1,11 @@
 /** Runs the SDK's command-line tools: mcconfig, and the part of its makefile that works without ESP-IDF. */
 import { spawnSync } from "node:child_process";
-import { appendFileSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { appendFileSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { cpus, tmpdir } from "node:os";
 import { delimiter, join, resolve } from "node:path";
 import { ROOT } from "../../paths.ts";
 import { findSdk, whereSought } from "./installed.ts";
-import { INSTALL_SDK } from "./release.ts";
+import { findTooOld, INSTALL_SDK } from "./release.ts";
 
 /** Thrown when a tool is missing or fails; the message has the first errors of its output. */
 export class BuildFailed extends Error {
@@ -43,7 +43,10 @@ export const JOBS = `-j${Math.max(1, Math.min(2, cpus().length))}`;
 /** @returns what to do about mistakes that a test does not show */
 function adviceFor(output: string): string[] {
 	if (/^Expected ESP IDF/m.test(output))
-		return ["Install that version of ESP-IDF beside yours (docs/esp32.md#beside-another-sdk)."];
+		return ["Install that version of ESP-IDF beside yours (docs/esp32.md#what-you-need)."];
+	if (/subplatform required/.test(output)) return ["For a plain ESP32, name the target esp32/nodemcu."];
+	if (/component registry/.test(output))
+		return ["ESP-IDF fetches the components of some drivers for each build, which needs the internet."];
 	if (/\.json:\d+: error: invalid character/.test(output))
 		return ["The SDK reads only plain JSON: remove the comments."];
 	const [, name] = /module "([^"]+)" not found/.exec(output) ?? [];
@@ -87,20 +90,26 @@ export function toolsOf(sdk: string): string | undefined {
 }
 
 /** xs-dev does not complete an SDK whose folder exists, so the advice is the SDK's own build. */
-export function notBuilt(sdk: string): string {
+function notBuilt(sdk: string): string {
 	const make = `MODDABLE=${sdk} make -C ${join(sdk, "build/makefiles", HOST)}`;
 	return `the SDK's tools were not built: no mcconfig and xsl under ${join(sdk, "build/bin", HOST)}. Run \`${make}\``;
 }
 
+/** @returns why the SDK cannot build, and what to do; undefined if it can */
+export function findUnusable(sdk: string): string | undefined {
+	return findTooOld(sdk) ?? (toolsOf(sdk) === undefined ? notBuilt(sdk) : undefined);
+}
+
+/** @throws BuildFailed as `findUnusable` says */
 export function environmentOf(sdk: string, inherited = process.env): NodeJS.ProcessEnv {
-	const tools = toolsOf(sdk);
-	if (tools === undefined) throw new BuildFailed(notBuilt(sdk));
-	const path = [tools, join(ROOT, "node_modules/.bin"), inherited["PATH"] ?? ""].join(delimiter);
+	const problem = findUnusable(sdk);
+	if (problem !== undefined) throw new BuildFailed(problem);
+	const path = [toolsOf(sdk), join(ROOT, "node_modules/.bin"), inherited["PATH"] ?? ""].join(delimiter);
 	return { ...inherited, PATH: path, MODDABLE: sdk };
 }
 
 /** The makefile first asks git for the version of ESP-IDF; an empty repository is enough. */
-function standInForEspIdf(scratch: string, inherited: NodeJS.ProcessEnv): string {
+function standInForEspIdf(sdk: string, scratch: string, inherited: NodeJS.ProcessEnv): string {
 	const folder = join(scratch, "esp-idf");
 	if (existsSync(folder)) return folder;
 	mkdirSync(folder);
@@ -110,7 +119,8 @@ function standInForEspIdf(scratch: string, inherited: NodeJS.ProcessEnv): string
 	const who = ["-c", "user.name=check", "-c", "user.email=check@localhost"];
 	run("git", ["init", "--quiet"], environment, folder);
 	run("git", [...who, "commit", "--quiet", "--allow-empty", "-m", "stand-in"], environment, folder);
-	run("git", [...who, "tag", "v6.0"], environment, folder);
+	const { build } = JSON.parse(readFileSync(join(sdk, "build/devices/esp32/manifest.json"), "utf8"));
+	run("git", [...who, "tag", build.EXPECTED_ESP_IDF], environment, folder);
 	return folder;
 }
 
@@ -140,8 +150,8 @@ export function configure(
 	sdkconfig?: string,
 	inherited = process.env,
 ): Build {
-	const environment: NodeJS.ProcessEnv = { ...environmentOf(sdk, inherited), SDKCONFIGPATH: sdkconfig };
-	environment["IDF_PATH"] = standInForEspIdf(scratch, environment);
+	const environment: NodeJS.ProcessEnv = { ...environmentOf(sdk, inherited), BALSA_SDKCONFIG: sdkconfig };
+	environment["IDF_PATH"] = standInForEspIdf(sdk, scratch, environment);
 	const output = resolve(scratch, name);
 	mkdirSync(output, { recursive: true });
 	run("mcconfig", ["-p", target, "-o", output, manifest], environment, scratch);

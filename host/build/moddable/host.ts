@@ -27,7 +27,7 @@ const CIPHER = [
  * The program may call the global function `print`.
  * @param entry the path of the TypeScript file whose default export is called
  * @returns the program's path
- * @throws BuildFailed also for a release of the SDK that is not checked
+ * @throws BuildFailed also for an SDK whose engine is not checked
  */
 export async function buildForHost(sdk: string, name: string, entry: string, how: Omit<Program, "modules">) {
 	const unchecked = findUnchecked(sdk);

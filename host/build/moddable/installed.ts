@@ -5,12 +5,11 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { home } from "../../paths.ts";
-import { findUnchecked, SECOND_SDK } from "./release.ts";
 
-/** By variable: a file that proves the installation, and the folders to try, below that of xs-dev. */
+/** By variable: a file that proves the installation, and its usual folder, below that of xs-dev. */
 const KITS = Object.freeze({
-	MODDABLE: { proof: "xs/includes/xsmc.h", folders: ["moddable", SECOND_SDK] },
-	IDF_PATH: { proof: "tools/idf.py", folders: ["esp32/esp-idf"] },
+	MODDABLE: { proof: "xs/includes/xsmc.h", folder: "moddable" },
+	IDF_PATH: { proof: "tools/idf.py", folder: "esp32/esp-idf" },
 });
 type Variable = keyof typeof KITS;
 
@@ -27,22 +26,21 @@ function recorded(variable: Variable): string[] {
 
 function placesOf(variable: Variable): string[] {
 	const named = process.env[variable];
-	return named ? [named] : [...new Set([...recorded(variable), ...KITS[variable].folders.map(ofXsDev)])];
+	return named ? [named] : [...new Set([...recorded(variable), ofXsDev(KITS[variable].folder)])];
 }
 
-function installed(variable: Variable): string[] {
-	return placesOf(variable).filter((folder) => existsSync(join(folder, KITS[variable].proof)));
+function installed(variable: Variable): string | undefined {
+	return placesOf(variable).find((folder) => existsSync(join(folder, KITS[variable].proof)));
 }
 
-/** @returns the folder of the Moddable SDK. Of several, it is the one with the checked release */
+/** @returns the folder of the Moddable SDK */
 export function findSdk(): string | undefined {
-	const sdks = installed("MODDABLE");
-	return sdks.find((sdk) => findUnchecked(sdk) === undefined) ?? sdks[0];
+	return installed("MODDABLE");
 }
 
 /** @returns the folder of ESP-IDF */
 export function findEspIdf(): string | undefined {
-	return installed("IDF_PATH")[0];
+	return installed("IDF_PATH");
 }
 
 /** @returns for a message: where the search has failed */

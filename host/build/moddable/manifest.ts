@@ -2,7 +2,7 @@
  * What a manifest puts into an image. With the SDK, mcconfig's makefile says so. Without it, `readManifest` follows the
  * rules of the SDK's tools/mcmanifest.js, and `npm run check -- moddable` compares the two.
  */
-import { existsSync, readdirSync, realpathSync } from "node:fs";
+import { existsSync, readdirSync, realpathSync, statSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { Refusal } from "../../../platform/node/refusal.ts";
 import { ROOT } from "../../paths.ts";
@@ -52,7 +52,7 @@ export interface Part {
 
 /** A module of TypeScript depends on a file whose path has the module's name, and then the path of its source. */
 const RULE = /^\$\(MODULES_DIR\)\/(\S+)\.xsb: (?:\$\(TMP_DIR\)\/tsc\/\1(\S+)\.js|(\S+))/gm;
-const MODULE = /^(?!manifest.*\.json$).*(?<!\.d)\.(m?js|ts|json)$/;
+const MODULE = /^(?!(manifest.*|tsconfig.*|package(-lock)?)\.json$).*(?<!\.d)\.(m?js|ts|json)$/;
 
 export const isBalsas = (path: string): boolean =>
 	/^(core|application|firmware|platform)\//.test(relative(realpathSync(ROOT), path));
@@ -89,6 +89,7 @@ function pathsIn(list: List<unknown>): string[] {
 export function partsOf(path: string, target: string, locator = WITHOUT_SDK, seen = new Set<string>()): Part[] {
 	const advice = seen.size === 0 ? "go to the folder of a project; `balsa new` writes one" : "run `npm install`";
 	if (!existsSync(path)) throw new Refusal("NO_MANIFEST", `${path} does not exist: ${advice}`);
+	if (statSync(path).isDirectory()) return partsOf(join(path, "manifest.json"), target, locator, seen);
 	if (seen.has(realpathSync(path))) return [];
 	seen.add(realpathSync(path));
 	const whole: Part = { ...manifestFields(path), path };

@@ -1,27 +1,32 @@
-/**
- * The release of the Moddable SDK that Balsa was checked with. Compact code and the fast paths of the natives read private
- * structures of XS, which change between releases. C may use them only if BALSA_SDK_CHECKED is 1. mcconfig does not
- * tell the compiler the release, so manifest-library.json lets the shell compare it at each compilation. That option has
- * tabs between its words, because mcconfig escapes spaces.
- */
+/** The releases of the Moddable SDK with which Balsa builds. */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { fingerprintOf, isChecked } from "./fingerprint.mjs";
 
-/** .github/CONTRIBUTING.md says how to check another release. */
-export const CHECKED_RELEASE = "8.2.3";
-export const INSTALL_SDK = `\`npm install -g xs-dev\`, and then \`xs-dev setup --release ${CHECKED_RELEASE}\``;
+/** Earlier releases have other manifests and other drivers. The engine of this one is checked. */
+export const OLDEST_RELEASE = "10.5.0";
+/** Earlier versions of xs-dev install the wrong ESP-IDF. */
+const INSTALL_XS_DEV = "`npm install -g xs-dev@^1.11`";
+export const INSTALL_SDK = `${INSTALL_XS_DEV}, and then \`xs-dev setup\``;
 export const INSTALL_IDF = "`xs-dev setup --device esp32`";
-/** The folder in ~/.local/share for the checked release, if the user has another one too. */
-export const SECOND_SDK = `moddable-${CHECKED_RELEASE}`;
 
-/** @returns undefined for the checked release; otherwise which release the SDK is, and how to get the checked one */
-export function findUnchecked(sdk: string): string | undefined {
+function releaseOf(sdk: string): string {
 	const file = join(sdk, "tools/VERSION");
-	const release = existsSync(file) ? readFileSync(file, "utf8").trim() : "unknown";
-	if (release === CHECKED_RELEASE) return undefined;
+	return existsSync(file) ? readFileSync(file, "utf8").trim() : "0";
+}
+
+/** @returns undefined if the SDK is recent enough; otherwise which release it is, and how to get a later one */
+export function findTooOld(sdk: string): string | undefined {
+	const release = releaseOf(sdk);
+	if (release.localeCompare(OLDEST_RELEASE, "en", { numeric: true }) >= 0) return undefined;
 	// Never advise the command `update` of xs-dev: it deletes $MODDABLE without asking, with the user's own files.
-	const install = `\`export MODDABLE=~/.local/share/${SECOND_SDK}\`, and then \`xs-dev setup --release ${CHECKED_RELEASE}\``;
-	return `UNCHECKED_SDK: the release of the Moddable SDK in ${sdk} is ${release}, but Balsa's compact code is checked only with ${CHECKED_RELEASE}. To install that release beside yours, run ${install} (docs/esp32.md#beside-another-sdk).`;
+	return `OLD_SDK: the Moddable SDK in ${sdk} is release ${release}, but Balsa needs ${OLDEST_RELEASE} or later. Rename that folder and that of ESP-IDF. Then run ${INSTALL_XS_DEV}, \`xs-dev setup\` and ${INSTALL_IDF} (docs/esp32.md#what-you-need).`;
+}
+
+/** @returns undefined if compact code can run in the SDK's engine; otherwise how to get an SDK in which it can */
+export function findUnchecked(sdk: string): string | undefined {
+	if (isChecked(sdk)) return undefined;
+	return `UNCHECKED_SDK: the Moddable SDK in ${sdk} has changed the structures of XS that Balsa's compact code reads (fingerprint ${fingerprintOf(sdk)}). Install a later Balsa, or rename that folder and run \`xs-dev setup --release ${OLDEST_RELEASE}\` (docs/esp32.md#later-releases-of-the-sdk).`;
 }
 
 /** Follows the text of `findUnchecked` when a build goes on. */

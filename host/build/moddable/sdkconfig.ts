@@ -32,7 +32,6 @@ const OF_CLIENT = [
 
 /** What a member never uses, and two images in 4 MB have no room for. The other layouts keep it for programs that do. */
 const LEFT_OUT_OF_SMALL_SLOTS = [
-	...["ESP_WIFI_SOFTAP_SUPPORT", "LWIP_DHCPS"],
 	// The SDK's station asks for none of these ways to log in. WPA2 and WPA3 with a password stay.
 	...["ESP_WIFI_ENTERPRISE_SUPPORT", "ESP_WIFI_ENABLE_SAE_PK", "ESP_WIFI_ENABLE_WPA3_OWE_STA"],
 	...["TX", "RX", "RX_MU"].map((kind) => `ESP_WIFI_ENABLE_WIFI_${kind}_STATS`),
@@ -69,8 +68,11 @@ export interface Variant {
 
 export interface Settings {
 	readonly chip: string;
-	/** For the environment of mcconfig. */
-	readonly variables: { readonly SDKCONFIGPATH: string; readonly [name: string]: string };
+	/**
+	 * For the environment of mcconfig. It ignores $SDKCONFIGPATH and $PARTITIONS_FILE once a manifest has set them, as that
+	 * of many a target does. So manifest-library.json overrides them with variables of its own.
+	 */
+	readonly variables: { readonly BALSA_SDKCONFIG: string; readonly [name: string]: string };
 }
 
 /** @returns the target's settings, with Balsa's over them @throws BuildFailed for a chip whose levels are not known here */
@@ -80,8 +82,8 @@ export function mergeSdkconfig(
 	isClient = false,
 	extras: readonly Extra[] = [],
 ): string {
-	const { brownOutLevel, settings = [] } = chipOf(chip);
-	const ofChip = [`CONFIG_ESP_BROWNOUT_DET_LVL_SEL_${brownOutLevel}=y`, ...settings, ...settingsOf(extras)];
+	const { brownOutLevel } = chipOf(chip);
+	const ofChip = [`CONFIG_ESP_BROWNOUT_DET_LVL_SEL_${brownOutLevel}=y`, ...settingsOf(extras)];
 	if (isClient) ofChip.push(...OF_CLIENT);
 	if (flashMegabytes === 4) ofChip.push(...LEFT_OUT_OF_SMALL_SLOTS, FEWER_TABLES);
 	if (hasUsb) ofChip.push("CONFIG_ESP_CONSOLE_USB_SERIAL_JTAG=y");
@@ -145,12 +147,7 @@ export function writeSettings(
 	writeFileSync(join(folder, FILE), text);
 	const twoSlots = flash === "4" ? "partitions-ota-4mb.csv" : "partitions-ota.csv";
 	const partitions = join(ROOT, "platform/moddable", hasTree ? "partitions-f.csv" : twoSlots);
-	const { compilerFlags } = chipOf(target.chip);
-	const variables = {
-		...(flash !== undefined && { PARTITIONS_FILE: partitions }),
-		...(compilerFlags !== undefined && { C_FLAGS_SUBPLATFORM: compilerFlags }),
-		SDKCONFIGPATH: folder,
-	};
+	const variables = { ...(flash !== undefined && { BALSA_PARTITIONS: partitions }), BALSA_SDKCONFIG: folder };
 	return { chip: target.chip, variables };
 }
 

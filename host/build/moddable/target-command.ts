@@ -5,7 +5,7 @@ import { boardProfileOption } from "../board-options.ts";
 
 /** The last word of a target becomes the name of a folder that is replaced. */
 export function checkTarget(target: string): string {
-	if (!/(^|[/:])\w[\w.-]*\/?$/.test(target)) throw new InvalidArgumentError("Write esp32 or esp32/BOARD.");
+	if (!/(^|[/:])\w[\w.-]*\/?$/.test(target)) throw new InvalidArgumentError("Write esp32/BOARD.");
 	return target;
 }
 

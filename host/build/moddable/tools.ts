@@ -2,7 +2,7 @@
 import { spawnSync } from "node:child_process";
 import { existsSync, realpathSync } from "node:fs";
 import { delimiter, join } from "node:path";
-import { BuildFailed, environmentOf, notBuilt, toolsOf } from "./build.ts";
+import { BuildFailed, environmentOf, findUnusable, toolsOf } from "./build.ts";
 import { findEspIdf, findSdk, whereSought } from "./installed.ts";
 import { INSTALL_IDF, INSTALL_SDK } from "./release.ts";
 
@@ -73,7 +73,7 @@ export function prepareEspIdf(): EspIdf {
 
 function problemsOfSdk(sdk: string | undefined): string[] {
 	if (sdk === undefined) return [`the Moddable SDK: ${whereSought("MODDABLE")} To install it, run ${INSTALL_SDK}`];
-	return toolsOf(sdk) === undefined ? [notBuilt(sdk)] : [];
+	return [findUnusable(sdk) ?? []].flat();
 }
 
 function lacking(problems: readonly string[]): BuildFailed {
@@ -92,7 +92,7 @@ export function buildTools(project: string, links: boolean): { sdk: string; envi
 	const idf = links ? prepareEspIdf() : { environment: process.env, problems: [] };
 	const PATH = [join(project, "node_modules/.bin"), idf.environment["PATH"]].join(delimiter);
 	const own = { ...idf.environment, PATH };
-	const environment = sdk !== undefined && toolsOf(sdk) !== undefined ? environmentOf(sdk, own) : own;
+	const environment = sdk !== undefined && findUnusable(sdk) === undefined ? environmentOf(sdk, own) : own;
 	const programs = Object.entries({ ...FOR_MODULES, ...(links && FOR_LINK) })
 		.filter(([name]) => findInPath(name, environment) === undefined)
 		.map(([name, advice]) => `${name}: it is not in $PATH, so ${advice}`);

@@ -201,15 +201,6 @@ export async function writeModules(folder: string, contents: Contents, program: 
 	return { natives: { ...natives, c }, fields: { modules: { ...standIns, "*": own }, preload } };
 }
 
-/** @returns the settings of npm and tsc that the SDK's manifest of typings takes for modules, unless one may be imported */
-function straysOf(contents: Contents): string[] {
-	const outside = outsideOf(contents);
-	const isImported = (module: string) =>
-		outside.some(({ certain, hasComputed }) => hasComputed || certain.some(({ name }) => name.startsWith(module)));
-	const names = ["package", "tsconfig.es2024", "tsconfig.es2025"];
-	return names.filter((name) => !isImported(name)).map((name) => `$(MODDABLE)/typings/${name}.json`);
-}
-
 /** @returns false if no module of the program defines a state machine, passes one to `Cluster`, or sends it commands */
 function mayHaveMachine(contents: Contents): boolean {
 	return outsideOf(contents).some(
@@ -227,10 +218,7 @@ export async function writeTranslated(folder: string, manifest: string, contents
 	if (!outsideOf(contents).some(({ hasComputed, words }) => hasComputed || words.has("site")))
 		plugins.push(PLAIN_ALARMS);
 	const { fields, natives } = await writeModules(folder, contents, { modules: entriesOf(contents), plugins });
-	const modules = {
-		...fields.modules,
-		"~": [...[...contents.modules.values()].filter(isBundled), ...straysOf(contents)],
-	};
+	const modules = { ...fields.modules, "~": [...contents.modules.values()].filter(isBundled) };
 	writeFileSync(join(folder, "manifest.json"), JSON.stringify({ include: [manifest], ...fields, modules }, null, "\t"));
 	return natives;
 }

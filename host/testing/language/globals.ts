@@ -11,7 +11,7 @@ const STANDARD = runInNewContext("Object.getOwnPropertyNames(globalThis)").filte
 	(name: string) => !ONLY_IN_V8.includes(name),
 ) as string[];
 
-/** The bundler appends it to each name that only Node.js has, so that `typeof` and a read find no such variable. */
+/** The bundler appends it to each name that a board lacks, so that `typeof` and a read find no such variable. */
 const SUFFIX = "$onBoard";
 const REPLACEMENTS: Readonly<Record<string, string>> = Object.freeze({
 	console: "trace",
@@ -23,11 +23,12 @@ const REPLACEMENTS: Readonly<Record<string, string>> = Object.freeze({
 	TextEncoder: "ArrayBuffer.fromString",
 	TextDecoder: "String.fromArrayBuffer",
 	Buffer: "Uint8Array",
+	System: 'the module "timer", or device.system.restart',
 });
 
 /** @returns the option `define` of esbuild */
 export function renamedGlobals(): Record<string, string> {
-	const foreign = Object.getOwnPropertyNames(globalThis).filter(
+	const foreign = [...Object.getOwnPropertyNames(globalThis), ...Object.keys(REPLACEMENTS)].filter(
 		(name) => /^[a-z]\w*$/i.test(name) && !STANDARD.includes(name) && name !== "trace" && name !== "device",
 	);
 	return Object.fromEntries(foreign.map((name) => [name, name + SUFFIX]));

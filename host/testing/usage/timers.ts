@@ -1,5 +1,5 @@
 /** The module `timer` as a program gets it. It keeps track of the program's timers, apart from those of the firmware. */
-import type { Timer, Timers } from "../../../platform/simulated/timers.ts";
+import { intervalOf, type Timer, type Timers } from "../../../platform/simulated/timers.ts";
 import type { TimerKind, Usage } from "./usage.ts";
 
 /** The ordinary faults of a run leave enough time for shorter timers. */
@@ -33,7 +33,8 @@ export class ProgramTimers {
 	}
 
 	repeat(callback: Callback, repeatMs: number): Timer {
-		return this.set(callback, repeatMs, repeatMs);
+		const intervalMs = intervalOf(repeatMs);
+		return this.set(callback, intervalMs, intervalMs);
 	}
 
 	schedule(timer: Timer, ...times: number[]): void {

@@ -20,7 +20,8 @@
 #if !CONFIG_IDF_TARGET_ESP32C6 && !CONFIG_IDF_TARGET_ESP32S3
 #error "balsa/alerts needs the RAM of an ESP32-C6 or ESP32-S3"
 #endif
-#if !CONFIG_ESP_HTTP_CLIENT_ENABLE_HTTPS || !CONFIG_ESP_HTTP_CLIENT_ENABLE_CUSTOM_TRANSPORT || !CONFIG_MBEDTLS_DYNAMIC_BUFFER
+#if !CONFIG_ESP_HTTP_CLIENT_ENABLE_HTTPS || !CONFIG_ESP_HTTP_CLIENT_ENABLE_CUSTOM_TRANSPORT || !CONFIG_MBEDTLS_DYNAMIC_BUFFER \
+	|| !CONFIG_MBEDTLS_CERTIFICATE_BUNDLE_CROSS_SIGNED_VERIFY
 #error "build with `balsa esp32 build`, or add platform/moddable/alerts/sdkconfig.defaults to your sdkconfig.defaults"
 #endif
 
@@ -28,7 +29,6 @@
 esp_transport_handle_t esp_transport_ssl_init(void);
 void esp_transport_ssl_crt_bundle_attach(esp_transport_handle_t transport, esp_err_t (*attach)(void *configuration));
 esp_err_t esp_crt_bundle_attach(void *configuration);
-int esp_crt_verify_callback(void *context, mbedtls_x509_crt *certificate, int depth, uint32_t *flags);
 
 /* As in application/alerts/post.ts. */
 enum { UNDER_WAY, NO_URL, NO_MEMORY, NO_CONNECTION, NO_TLS, NO_STATUS };
@@ -49,39 +49,6 @@ struct Post {
 };
 
 static atomic_int gOutcome = NO_STATUS;
-/* True if `verify` has skipped the issuer of the next certificate. */
-static int gLacksIssuer;
-
-/*
- * mbed TLS calls this for each certificate from the end of the chain to the server's, which has depth 0. ESP-IDF looks up
- * only the issuer of the last one. That fails if a known root comes cross-signed by a retired one:
- *
- *   server <- intermediate <- known root <- (retired root)
- *
- * So a certificate without a known issuer is skipped, and the next one must have the signature of a known root itself.
- * ESP-IDF's own option CROSS_SIGNED_VERIFY leaks memory in each handshake up to 6.0.2 (espressif/esp-idf#18550).
- */
-static int verify(void *context, mbedtls_x509_crt *certificate, int depth, uint32_t *flags)
-{
-	int error;
-
-	if (gLacksIssuer)
-		*flags |= MBEDTLS_X509_BADCERT_NOT_TRUSTED;
-	error = esp_crt_verify_callback(context, certificate, depth, flags);
-	gLacksIssuer = error && depth > 0;
-	if (!gLacksIssuer)
-		return error;
-	*flags = 0;
-	return 0;
-}
-
-static esp_err_t attachRoots(void *configuration)
-{
-	esp_err_t error = esp_crt_bundle_attach(configuration);
-
-	mbedtls_ssl_conf_verify(configuration, verify, NULL);
-	return error;
-}
 
 /*
  * Reads only the status. `esp_http_client_fetch_headers` would keep a header of any length in the heap, and would go on
@@ -132,7 +99,7 @@ static void run(void *argument)
 
 	if (client) {
 		if (!isPlain)
-			esp_transport_ssl_crt_bundle_attach(transport, attachRoots);
+			esp_transport_ssl_crt_bundle_attach(transport, esp_crt_bundle_attach);
 		outcome = exchange(client, transport, post);
 		(void)esp_http_client_cleanup(client);
 	}

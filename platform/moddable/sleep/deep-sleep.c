@@ -1,4 +1,4 @@
-/* Deep sleep with a timer. The SDK's own `System.deepSleep` is not implemented for an ESP32. */
+/* Deep sleep with a timer. The SDK has none for an ESP32. */
 #include <string.h>
 
 #include "xsmc.h"

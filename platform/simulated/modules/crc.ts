@@ -1,6 +1,7 @@
 /** The SDK's module `crc`, which is written in C. Many drivers of sensors import it. */
-import { type Bytes, bytesOf } from "./io.ts";
+import { type Bytes, bytesOf, DISPOSE } from "./io.ts";
 
+type Table = Uint8Array | Uint16Array | Uint32Array;
 type Flag = number | boolean;
 type Parameters = [
 	polynomial: number,
@@ -18,12 +19,12 @@ function reflected(value: number, bits: number): number {
 
 class Crc {
 	/** A chip has such a table too, so `balsa esp32 memory` counts it. */
-	readonly #table: Uint8Array | Uint16Array;
+	readonly #table: Table;
 	readonly #bits: number;
 	readonly #given: Parameters;
 	#remainder = 0;
 
-	constructor(table: Uint8Array | Uint16Array, given: Parameters) {
+	constructor(table: Table, given: Parameters) {
 		const bits = 8 * table.BYTES_PER_ELEMENT;
 		for (let byte = 0; byte < 256; byte++) {
 			let value = byte << (bits - 8);
@@ -44,16 +45,18 @@ class Crc {
 			const index = (this.#remainder >> (bits - 8)) ^ (reflectsInput ? reflected(byte, 8) : byte);
 			this.#remainder = (this.#remainder << 8) ^ this.#table[index & 0xff];
 		}
-		return ((reflectsOutput ? reflected(this.#remainder, bits) : this.#remainder) ^ xorOutput) & (2 ** bits - 1);
+		const result = (reflectsOutput ? reflected(this.#remainder, bits) : this.#remainder) ^ xorOutput;
+		return (result & (2 ** bits - 1)) >>> 0;
 	}
 
-	/** As in the SDK, only `CRC8` returns itself. */
-	reset(): this | undefined {
+	reset(): this {
 		this.#remainder = this.#given[1] ?? 0;
-		return this.#bits === 8 ? this : undefined;
+		return this;
 	}
 
 	close(): void {}
+
+	[DISPOSE](): void {}
 }
 
 class CRC8 extends Crc {
@@ -68,4 +71,10 @@ class CRC16 extends Crc {
 	}
 }
 
-export { CRC8 as default, CRC8, CRC16 };
+class CRC32 extends Crc {
+	constructor(...given: Parameters) {
+		super(new Uint32Array(256), given);
+	}
+}
+
+export { CRC8 as default, CRC8, CRC16, CRC32 };

@@ -1,8 +1,7 @@
 /** The SDK's module `embedded:io/digital`, as its digitalbank.c behaves on an ESP32. */
 
-import chip from "./chip.ts";
 import { isMode, MODES } from "./gpio.ts";
-import { freePin, giveBack, Io, type Options, take } from "./io.ts";
+import { freePin, giveBack, Io, type Options, resetOutput, take } from "./io.ts";
 import wiring from "./wiring";
 
 interface DigitalOptions extends Options {
@@ -74,8 +73,7 @@ export default class Digital extends Io {
 
 	protected onClose(): void {
 		wiring.listeners.delete(this.#listener);
-		// The SDK calls gpio_reset_pin, which turns the pull-up on. `setPin` can stand for a stronger pull-down.
-		if (chip.name && this.#mode >= MODES.Output) wiring.drive(this.#pin, wiring.level(this.#pin, true));
+		if (this.#mode >= MODES.Output) resetOutput(this.#pin);
 		else wiring.release(this.#pin);
 		giveBack(this.#pin);
 	}

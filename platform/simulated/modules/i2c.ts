@@ -23,7 +23,7 @@ const opened: I2C[] = [];
 function timesOut(timeoutMs: number): boolean {
 	if (!wiring.isI2CHeld) return false;
 	if (timeoutMs < 0) wiring.platform.onMistake("the I2C bus hangs, so a chip would block forever; give a timeout");
-	wiring.platform.timers.delay(timeoutMs);
+	wiring.platform.timers.delay(Math.max(0, timeoutMs));
 	return true;
 }
 

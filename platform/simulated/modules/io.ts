@@ -1,5 +1,7 @@
 /** What the classes of ECMA-419 have in common (builtinCommon.c of the SDK). */
+import chip from "./chip.ts";
 import { checkedPin, MODES } from "./gpio.ts";
+import wiring from "./wiring";
 
 export interface Options {
 	readonly format?: string;
@@ -7,6 +9,9 @@ export interface Options {
 }
 
 export type Bytes = ArrayBufferLike | ArrayBufferView;
+
+/** The engine of the emulated boards lacks `Symbol.dispose`. For `using`, the bundler then looks for this symbol. */
+export const DISPOSE: symbol = Reflect.get(Symbol, "dispose") ?? Symbol.for("Symbol.dispose");
 
 /** By pin: true while an open object uses it. */
 const taken: Record<number, boolean> = {};
@@ -24,6 +29,12 @@ export function take(...pins: number[]): void {
 
 export function giveBack(...pins: number[]): void {
 	for (const pin of pins) taken[pin] = false;
+}
+
+/** Closes an output with gpio_reset_pin, which turns the pull-up on. `setPin` can stand for a stronger pull-down. */
+export function resetOutput(pin: number): void {
+	if (chip.name) wiring.drive(pin, wiring.level(pin, true));
+	else wiring.release(pin);
 }
 
 /** @returns a view of the same memory. As in the SDK, an array or a text is refused */
@@ -64,6 +75,10 @@ export abstract class Io {
 	close(): void {
 		if (!this.#isClosed) this.onClose();
 		this.#isClosed = true;
+	}
+
+	[DISPOSE](): void {
+		this.close();
 	}
 
 	protected checkOpen(): void {

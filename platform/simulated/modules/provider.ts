@@ -7,11 +7,21 @@ import PulseCount from "./pulsecount.ts";
 import PWM from "./pwm.ts";
 import Serial from "./serial.ts";
 import SMBus from "./smbus.ts";
+import system from "./system.ts";
+
+const analog = { default: { io: Analog, ...chip.defaults.analog } };
+const i2c = { default: { io: I2C, ...chip.defaults.i2c } };
+const serial = { default: { io: Serial, ...chip.defaults.serial } };
 
 export default {
-	io: { Analog, Digital, I2C, PWM, Serial, SMBus, ...(chip.providesPulseCount && { PulseCount }) },
-	Analog: { default: { io: Analog, ...chip.defaults.analog } },
-	I2C: { default: { io: I2C, ...chip.defaults.i2c } },
-	Serial: { default: { io: Serial, ...chip.defaults.serial } },
+	io: { Analog, Digital, I2C, PulseCount, PWM, Serial, SMBus },
+	analog,
+	i2c,
+	serial,
+	// The SDK has marked these three names for removal.
+	Analog: analog,
+	I2C: i2c,
+	Serial: serial,
 	pin: chip.defaults.pin,
+	system,
 };

@@ -1,11 +1,12 @@
 /** The SDK's module `embedded:io/pwm`, as its _pwm.c behaves on an ESP32. */
 
 import chip from "./chip.ts";
-import { checkRange, freePin, giveBack, Io, type Options, take } from "./io.ts";
+import { checkRange, freePin, giveBack, Io, type Options, resetOutput, take } from "./io.ts";
 import wiring from "./wiring";
 
-/** host/build/moddable/chips.ts gives the SDK four of the chip's channels. */
-const CHANNELS = 4;
+const CHANNELS = 6;
+/** Outputs with the same frequency and resolution share a timer. */
+const TIMERS = 4;
 /** The counter needs this clock for `hz` cycles of 2 ** `resolution` steps. */
 const CLOCK_HZ_MAX = 80_000_000;
 
@@ -17,7 +18,7 @@ interface PwmOptions extends Options {
 	readonly from?: PWM;
 }
 
-const channels = { open: 0 };
+const opened: PWM[] = [];
 
 export default class PWM extends Io {
 	readonly #pin: number;
@@ -25,6 +26,8 @@ export default class PWM extends Io {
 	readonly #resolution: number;
 	/** The steps of a cycle for which the pin is high. */
 	#steps = 0;
+	/** True if another output has taken over the pin. */
+	#isReplaced = false;
 
 	constructor(options: PwmOptions) {
 		super(options, "number");
@@ -33,10 +36,16 @@ export default class PWM extends Io {
 		this.#resolution = checkRange(resolution | 0, "resolution", 1, chip.pwmBits);
 		const highestHz = Math.floor(CLOCK_HZ_MAX / 2 ** this.#resolution);
 		this.#hz = checkRange(hz | 0, "hz for this resolution", chip.pwmLowestHz[this.#resolution - 8] ?? 1, highestHz);
-		if (!from && channels.open === CHANNELS)
+		if (!from && opened.length === CHANNELS)
 			throw new Error(`no ledc channel: only ${CHANNELS} PWM outputs can be open`);
-		from?.close();
-		channels.open++;
+		const timers = [this, ...opened].flatMap((each) => (each === from ? [] : `${each.#hz} ${each.#resolution}`));
+		if (new Set(timers).size > TIMERS)
+			throw new RangeError(`no timer: the PWM outputs can have only ${TIMERS} different pairs of hz and resolution`);
+		if (from) {
+			from.#isReplaced = true;
+			from.close();
+		}
+		opened.push(this);
 		take(this.#pin);
 		this.#drive(from ? from.#steps : 0);
 	}
@@ -64,8 +73,8 @@ export default class PWM extends Io {
 	}
 
 	protected onClose(): void {
-		channels.open--;
-		wiring.release(this.#pin);
+		opened.splice(opened.indexOf(this), 1);
+		if (!this.#isReplaced) resetOutput(this.#pin);
 		giveBack(this.#pin);
 	}
 }

@@ -170,17 +170,23 @@ export default class Serial extends Io {
 	/** Puts bytes into the FIFO that have arrived while the board was blocked. */
 	#store(bytes: number[]): void {
 		const { platform } = wiring;
-		const count = bytes.length;
-		if (count === 0) return;
-		const room = FIFO_BYTES - this.#received.length;
-		this.#received.push(...bytes.slice(0, room));
+		if (bytes.length === 0) return;
+		const lost = this.#fill(bytes);
 		this.#owesReadable = true;
 		platform.timers.schedule(this.#timer, 0, STEP_MS);
-		if (count > room)
+		if (lost > 0)
 			platform.onWarning?.(
-				`the serial port has lost ${count - room} bytes, because it holds only ${FIFO_BYTES} while the board is blocked, ` +
+				`the serial port has lost ${lost} bytes, because it holds only ${FIFO_BYTES} while the board is blocked, ` +
 					"as by each erase of the flash. Use shorter messages or a lower baud rate",
 			);
+	}
+
+	/** With `onReadable`, the SDK empties a FIFO that has overflowed. @returns how many bytes are lost */
+	#fill(bytes: number[]): number {
+		const count = this.#received.length + bytes.length;
+		this.#received.push(...bytes.slice(0, FIFO_BYTES - this.#received.length));
+		if (count > FIFO_BYTES && this.#options.onReadable) this.#received.length = 0;
+		return count - this.#received.length;
 	}
 
 	#step(): void {
@@ -195,10 +201,8 @@ export default class Serial extends Io {
 	#receive(bytes: number[]): void {
 		if (bytes.length === 0 && !this.#owesReadable) return;
 		this.#owesReadable = false;
-		if (this.#received.push(...bytes) > FIFO_BYTES) {
-			this.#received.length = FIFO_BYTES;
-			wiring.platform.onMistake(`the serial port holds ${FIFO_BYTES} bytes, and loses the rest; read in onReadable`);
-		}
+		if (this.#fill(bytes) > 0)
+			wiring.platform.onMistake(`the serial port holds ${FIFO_BYTES} bytes, and has overflowed; read in onReadable`);
 		if (this.#received.length > 0) this.#options.onReadable?.call(this, this.#received.length);
 	}
 
