@@ -66,8 +66,8 @@ export default function main(): void {
 	const cluster: Cluster = new Cluster({ commands: { level: () => new Analog({ pin: 0 }).read() } });
 	const fan = new PWM({ pin: 5, hz: 25_000 });
 	const leadership: Leadership = cluster.lead("fan", { onStart: () => fan.write(DUTY), onStop: () => fan.close() });
-	const sensor = new SMBus({ ...device.I2C.default, hz: 100_000, address: 0x48 });
-	new I2C({ ...builtin.I2C.default, hz: 100_000, address: 0x49 }).write(Uint8Array.of(1));
+	const sensor = new SMBus({ ...device.i2c.default, hz: 100_000, address: 0x48 });
+	new I2C({ ...builtin.i2c.default, hz: 100_000, address: 0x49 }).write(Uint8Array.of(1));
 	new Serial({ baud: 9600, port: 1, receive: 2, onReadable() { this.read(); } });
 	new device.io.Digital({ pin: 9, mode: Digital.InputPullUp, edge: Digital.Falling, onReadable: () => Pin.write(4, 1) });
 	new SNTP({ host: config.sntp }, (message, seconds) => message === SNTP.time && Time.set(seconds ?? 0));

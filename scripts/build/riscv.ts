@@ -19,6 +19,7 @@ const HEADERS = Object.freeze({
 	"lwip/inet.h": "",
 	"freertos/FreeRTOS.h": "typedef struct portMUX_TYPE portMUX_TYPE;",
 	"freertos/task.h": "",
+	"esp_rom_sys.h": "",
 	"esp_partition.h": "typedef struct esp_partition_t esp_partition_t;",
 });
 

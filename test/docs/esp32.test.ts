@@ -2,16 +2,19 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { CHECKED_RELEASE } from "../../host/build/moddable/release.ts";
+import { OLDEST_RELEASE } from "../../host/build/moddable/release.ts";
 import { matchesIn, ROOT } from "./references.ts";
 
 const read = (path: string) => readFileSync(join(ROOT, path), "utf8");
 
 describe("the instructions for an ESP32", () => {
-	it("install the checked release of the SDK, and never the newest", () => {
-		const other = new RegExp(`xs-dev setup(?! --device| --release ${CHECKED_RELEASE}\\b)`, "g");
-		assert.deepEqual(matchesIn(other, /\.(md|html|c|h)$/), []);
-		assert.ok(read("docs/esp32.md").includes(`xs-dev setup --release ${CHECKED_RELEASE}`));
+	it("name the oldest release of the SDK with which Balsa builds", () => {
+		for (const path of ["README.md", "docs/esp32.md"]) assert.ok(read(path).includes(OLDEST_RELEASE), path);
+	});
+
+	it("teach no module that the SDK has deprecated", () => {
+		const deprecated = /from "(pins\/\w+|sntp)"|\bSystem\.\w|\bdevice\.(Analog|I2C|Serial)\b/g;
+		assert.deepEqual(matchesIn(deprecated, /^(README\.md|docs\/|examples\/)/), []);
 	});
 
 	it("mention the commands of xs-dev that delete an SDK only to warn of them", () => {

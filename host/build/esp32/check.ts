@@ -43,6 +43,8 @@ export async function checkModules(sdk: string, scratch: string, folder: string,
 	// ESP-IDF's own configuration step would write this file; the script's part of the build only waits for it.
 	writeFileSync(join(header, "sdkconfig.h"), "");
 	for (const assigns of [true, false]) compileTypeScript(build, assigns);
-	const printed = run("make", [JOBS, "-f", build.makefile, build.linked], build.environment, dirname(build.makefile));
+	// Otherwise idf.py would fetch the components that drivers need.
+	const options = [JOBS, "-f", build.makefile, "BUILD_DEPENDENCIES=true", build.linked];
+	const printed = run("make", options, build.environment, dirname(build.makefile));
 	writeFileSync(join(folder, "build.log"), printed);
 }

@@ -2,7 +2,7 @@
 #include "../../native/private-xs.h"
 
 #if !BALSA_PRIVATE_XS
-#error "This program needs a Moddable SDK whose engine is checked (docs/esp32.md#later-releases-of-the-sdk)."
+#error "This program needs a Moddable SDK whose engine is checked (docs/esp32.md#other-releases-of-the-sdk)."
 #endif
 
 #include "xsmc.h"

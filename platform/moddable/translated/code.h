@@ -24,7 +24,7 @@
 
 /* The condition of platform/native/private-xs.h, which a copy of this folder cannot include. */
 #if !(defined(BALSA_PLATFORM_H) || BALSA_SDK_CHECKED)
-#error "Compact code needs a Moddable SDK whose engine is checked: install one (docs/esp32.md#later-releases-of-the-sdk), or build with --interpreter."
+#error "Compact code needs a Moddable SDK whose engine is checked: install one (docs/esp32.md#other-releases-of-the-sdk), or build with --interpreter."
 #endif
 
 /* A chip's C is compiled for size. That would cost each instruction of the compact code a jump, and each call a frame. */

@@ -7,6 +7,8 @@ import { setImmediate as settle } from "node:timers/promises";
 import { compileFunction } from "node:vm";
 import { RESET_POWER_ON } from "../../../core/text/resets.ts";
 import { Supervisor } from "../../../firmware/application/supervisor.ts";
+import { writeCompleted } from "../../../host/build/completion/completed.ts";
+import { needsOf } from "../../../host/build/completion/needs.ts";
 import { configure } from "../../../host/build/moddable/build.ts";
 import { ROOT } from "../../../host/paths.ts";
 import { Timers } from "../../../platform/simulated/timers.ts";
@@ -50,27 +52,31 @@ describe("an application on an ESP32", () => {
 		assert.deepEqual(await restartsOf(async () => ({ default: async () => assert.fail("later") })), ["later"]);
 	});
 
-	it("leaves the Wi-Fi to Balsa with manifest-io.json", () =>
-		assert.ok(
-			JSON.parse(read("firmware/manifests/manifest-io.json")).modules["~"].includes(
-				"$(BUILD)/devices/esp32/setup/network",
-			),
+	it("leaves the Wi-Fi to Balsa, whichever manifest brings the SDK's own set-up", () =>
+		assert.equal(
+			JSON.parse(read("firmware/manifest-board.json")).modules["~"],
+			"$(BUILD)/devices/esp32/setup/network",
 		));
 
 	// The SDK is optional, and CI forbids a skipped test.
 	if (SDK === undefined) return;
-	it("gets the SDK's hardware and clock from manifest-io.json, in either order", () => {
+	it("gets the SDK's modules that it uses, also the deprecated ones", () => {
 		const folder = mkdtempSync(join(tmpdir(), "balsa-io-"));
-		const manifests = ["firmware/manifests/manifest-application.json", "firmware/manifests/manifest-io.json"].map(
-			(name) => join(ROOT, name),
-		);
-		const classes = ["digital", "analog", "pwm", "i2c", "smbus", "serial"].map((name) => `~.embedded/io/${name}`);
+		const manifest = join(folder, "manifest.json");
+		const include = [join(ROOT, "firmware/manifests/manifest-application.json"), "$(EMBEDDED)/network/ntp/client"];
+		const names = ["digital", "analog", "pwm", "i2c", "smbus", "serial", "socket/udp"].map((name) => `io/${name}`);
+		const modules = [...names, "provider/builtin", "system"].map((name) => `~.embedded/${name}`);
 		try {
-			for (const [target, chunkBytes] of Object.entries({ esp32: 76_928, "esp32/esp32c6": 98_304 })) {
-				writeFileSync(join(folder, "manifest.json"), JSON.stringify({ include: manifests.reverse() }));
-				const build = configure(SDK, folder, join(folder, "manifest.json"), "io", target);
-				const makefile = readFileSync(build.makefile, "utf8");
-				for (const name of [...classes, "~.embedded/provider/builtin", "system", "time", "sntp"])
+			writeFileSync(join(folder, "main.js"), 'import "sntp"; import "embedded:io/socket/udp"; trace(device.pin);');
+			writeFileSync(manifest, JSON.stringify({ include, modules: { "*": "./main" } }));
+			for (const [board, chunkBytes] of Object.entries({ nodemcu: 76_928, esp32c6: 98_304 })) {
+				const completed = writeCompleted(
+					join(folder, "completed"),
+					needsOf(manifest),
+					board.replace("nodemcu", "esp32"),
+				);
+				const makefile = readFileSync(configure(SDK, folder, completed, "io", `esp32/${board}`).makefile, "utf8");
+				for (const name of [...modules, "time", "sntp", "pins/digital"])
 					assert.ok(makefile.includes(`$(MODULES_DIR)/${name}.xsb:`), name);
 				assert.doesNotMatch(makefile, /setup\/network/);
 				assert.match(makefile, new RegExp(`^CREATION = -c ${chunkBytes},.*,firmware/application/start,`, "m"));

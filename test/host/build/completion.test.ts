@@ -24,7 +24,8 @@ describe("the manifest of a build", () => {
 		const modules = { "*": ["./main", ...Object.keys(files).map((name) => `./${name}`)] };
 		const main = project(code, { include: [PROFILE_MANIFESTS.A, ...more].map(balsas), modules });
 		for (const [name, text] of Object.entries(files)) writeFileSync(join(dirname(main), name), text);
-		return needsOf(manifestOf(main)).additions.map((path) => basename(path, ".json").replace("manifest-", ""));
+		const { additions, ofSdk } = needsOf(manifestOf(main));
+		return [...ofSdk, ...additions].map((path) => basename(path, ".json").replace("manifest-", ""));
 	}
 
 	/** @returns the slots and the bytes of chunks, on which a chip's image agrees with tests and emulated boards */
@@ -42,19 +43,21 @@ describe("the manifest of a build", () => {
 
 	it("gets the page, the alerts and the hardware that the program uses", () => {
 		assert.deepEqual(added(PAGE + ALERTS), ["alerts", "page"]);
-		const others = ["trace(device.pin)", "trace(globalThis.device)", "System.restart()", 'import "sntp";'];
-		for (const code of [ANALOG, 'import("embedded:io/i2c");', ...others]) assert.deepEqual(added(code), ["io"], code);
-		assert.deepEqual(added(ANALOG + PAGE, {}, ["manifest-io.json"]), ["page"]);
+		assert.deepEqual(added(ANALOG + PAGE, {}, ["manifest-page.json"]), ["analog"]);
+		assert.deepEqual(added('import("embedded:io/i2c"); import "embedded:io/smbus";'), ["i2c"]);
+		assert.deepEqual(added('import "sntp"; import "embedded:io/socket/udp";'), ["socket", "sntp"]);
+		for (const code of ["trace(device.pin)", "trace(globalThis.device)", 'import "embedded:provider/builtin";'])
+			assert.deepEqual(added(code), ["$(IO)", "system"], code);
 	});
 
 	it("gets nothing for Digital, for a variable that is named device, or for a comment", () => {
-		const code = `import "embedded:io/digital"; const device = { System: "device" }; trace(device.System);\n// ${PAGE}`;
+		const code = `import "embedded:io/digital"; const device = { io: "device" }; trace(device.io);\n// ${PAGE}`;
 		assert.deepEqual(added(code), []);
 	});
 
 	it("follows imports through the project's modules, but not to types or to a module that nobody loads", () => {
 		const native = `${ANALOG} export function read() @ "xs_read";`;
-		assert.deepEqual(added('import "one";', { "one.ts": 'export * from "./two";', "two.js": native }), ["io"]);
+		assert.deepEqual(added('import "one";', { "one.ts": 'export * from "./two";', "two.js": native }), ["analog"]);
 		assert.deepEqual(added('import "one";', { "one.ts": 'import type Pwm from "embedded:io/pwm";' }), []);
 		assert.deepEqual(added("", { "unused.js": PAGE }), []);
 		assert.deepEqual(added("import(trace.name);", { "late.js": PAGE }), ["page"]);
@@ -65,7 +68,11 @@ describe("the manifest of a build", () => {
 		const built = (manifest: string) => writeCompleted(join(manifest, "../built"), needsOf(manifest), "esp32c3");
 		const [whole, withIo] = ["trace({ radio: 1 });", ANALOG].map((code) => manifestOf(project(code, fields)));
 		assert.equal(built(whole), whole);
-		assert.deepEqual(JSON.parse(readFileSync(built(withIo), "utf8")).include, [balsas("manifest-io.json"), withIo]);
+		assert.deepEqual(JSON.parse(readFileSync(built(withIo), "utf8")).include, [
+			"$(MODDABLE)/examples/manifest_base.json",
+			"$(IO)/analog",
+			withIo,
+		]);
 	});
 
 	it("tells a member that its program is plain, unless a module of it may give the option radio or machine", () => {

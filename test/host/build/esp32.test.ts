@@ -8,37 +8,28 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, 
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { layoutOf } from "../../../host/build/esp32/prepare.ts";
+import { fingerprintOf } from "../../../host/build/moddable/fingerprint.mjs";
 import { readManifest } from "../../../host/build/moddable/manifest.ts";
-import { CHECKED_RELEASE } from "../../../host/build/moddable/release.ts";
 import { BUILD, ROOT } from "../../../host/paths.ts";
 import { pathWithoutLinux } from "../../../scripts/verify/test/other-system.ts";
 import { builtFiles } from "./moddable/esp-idf-files.ts";
+import { SMALL_SDK } from "./moddable/small-sdk.ts";
 
 const BOARD = `stand-in-${process.pid}`;
 const FOLDER = join(BUILD, "esp32", BOARD);
 const PLAIN_FOLDER = `${FOLDER}-interpreter`;
-/**
- * It copies $IDF_PATH/built into the project, and notes its flags. A project's modules are in $MODDABLE/rules. As on a slow
- * line, CMake has run before the goal `build` has added a component, and only one of several additions lasts.
- */
+/** It copies $IDF_PATH/built into the project, and notes its variables. A project's modules are in $MODDABLE/rules. */
 const MCCONFIG = `#!/bin/sh
 name=empty
-while [ $# -gt 0 ]; do case $1 in -o) output=$2 ;; -m) name=balsa ;; -t) goal=$2 ;; *.json) manifest=$1 ;; esac; shift; done
+while [ $# -gt 0 ]; do case $1 in -o) output=$2 ;; -m) name=balsa ;; *.json) manifest=$1 ;; esac; shift; done
 work=$output/tmp/esp32/${BOARD}/release/$name
 mkdir -p "$work/xsProj-esp32c6"
 printf 'ESP32_SUBCLASS = esp32c6\\nSDKCONFIGPATH = xsProj-esp32c6\\nCREATION = -c 98304,0,3712,0,%s,%s\\n' "\${STACK:-512}" "\${FIRST:-main}" > "$work/makefile"
 [ ! -f "$MODDABLE/rules" ] || cat "$MODDABLE/rules" >> "$work/makefile"
 [ $name = balsa ] || exit 0
-for component in $COMPONENTS; do
-	[ ! -f "$work/$component" ] || continue
-	[ -z "$OFFLINE" ] || { echo "ERROR: Cannot establish a connection to the component registry."; exit 2; }
-	: > "$work/$component"
-	[ "$goal" = dependencies ] && exit 0 || { echo "CMake Error: Failed to resolve component '$component'"; exit 2; }
-done
-[ "$goal" != dependencies ] || exit 0
-cp "$SDKCONFIGPATH/sdkconfig.defaults" "$work/xsProj-esp32c6/sdkconfig"
+cp "$BALSA_SDKCONFIG/sdkconfig.defaults" "$work/xsProj-esp32c6/sdkconfig"
 cp -R "$IDF_PATH/built" "$work/xsProj-esp32c6/build"
-echo "flags $C_FLAGS_SUBPLATFORM, table $PARTITIONS_FILE, manifest $manifest"
+echo "table $BALSA_PARTITIONS, manifest $manifest"
 echo "# Built files"
 [ -z "$PRINTS" ] || echo "$PRINTS"
 exit \${ENDS_WITH:-0}
@@ -61,23 +52,23 @@ function rulesOf(modules: Iterable<readonly [string, string]>): string {
 	return Array.from(modules, ([name, file]) => `$(MODULES_DIR)/${name}.xsb: ${input(name, file)}\n`).join("");
 }
 
-const UNCHECKED = new RegExp(`UNCHECKED_SDK: .*export MODDABLE=.*xs-dev setup --release ${CHECKED_RELEASE}`);
-
 describe("the builds for an ESP32", () => {
 	let sdks = "";
+	let ofSdks: NodeJS.ProcessEnv;
 	function write(path: string, data: string | Buffer): void {
 		mkdirSync(dirname(join(sdks, path)), { recursive: true });
 		writeFileSync(join(sdks, path), data, { mode: 0o755 });
 	}
 	function build(variables: NodeJS.ProcessEnv = {}, ...options: string[]) {
-		const env = { ...process.env, HOME: sdks, MODDABLE: sdks, IDF_PATH: sdks, ...variables };
+		const env = { ...process.env, ...ofSdks, ...variables };
 		const words = ["scripts/build/esp32.ts", `esp32/${BOARD}`, "ledPin=2", ...options];
 		return spawnSync(process.execPath, words, { cwd: ROOT, env, encoding: "utf8", timeout: 120_000 });
 	}
+	const changeEngine = () => write("xs/sources/xsAll.h", SMALL_SDK["xs/sources/xsAll.h"].replace("+ 3", "+ 4"));
 	beforeEach(() => {
 		sdks = mkdtempSync(join(tmpdir(), "balsa-sdks-"));
-		for (const path of ["xs/includes/xsmc.h", "tools/idf.py"]) write(path, "");
-		write("tools/VERSION", `${CHECKED_RELEASE}\n`);
+		for (const [path, text] of Object.entries({ ...SMALL_SDK, "tools/idf.py": "" })) write(path, text);
+		ofSdks = { HOME: sdks, MODDABLE: sdks, IDF_PATH: sdks, BALSA_XS_FINGERPRINT: fingerprintOf(sdks) };
 		for (const host of ["lin", "mac"])
 			for (const tool of ["mcconfig", "xsl"]) write(`build/bin/${host}/release/${tool}`, MCCONFIG);
 		const { elf, image, partitionTable } = builtFiles();
@@ -100,7 +91,8 @@ describe("the builds for an ESP32", () => {
 		}
 	});
 
-	it("gives a C6 its flags, prints the sizes, and leaves the files to flash", () => {
+	it("translates for a later release with the same engine, prints the sizes, and leaves the files to flash", () => {
+		write("tools/VERSION", "11.0.0\n");
 		write("rules", rulesOf(readManifest(join(ROOT, "manifest.json")).modules));
 		const { status, stderr, stdout } = build({ FIRST: "firmware/main" });
 		assert.equal(status, 0, stderr);
@@ -108,17 +100,25 @@ describe("the builds for an ESP32", () => {
 			stdout,
 			/links for.*\nimage +1000 of.*\nstatic RAM +90000 .*460800\} write-flash 0x0 bootloader.bin 0x10000/s,
 		);
-		assert.match(readFileSync(join(FOLDER, "build.log"), "utf8"), /flags -march=rv32imac.*translated\/manifest.json/);
+		assert.match(readFileSync(join(FOLDER, "build.log"), "utf8"), /manifest \S+translated\/manifest.json/);
 		assert.deepEqual(readFileSync(join(FOLDER, "xs_esp32.bin")), builtFiles().image);
 	});
 
 	it("builds the portable image with an SDK that is not checked", () => {
-		write("tools/VERSION", `${CHECKED_RELEASE}0\n`);
+		changeEngine();
 		const { status, stderr } = build();
 		assert.equal(status, 0, stderr);
-		assert.match(stderr, UNCHECKED);
+		assert.match(stderr, /UNCHECKED_SDK: .*portable image/);
 		const log = readFileSync(join(FOLDER, "build.log"), "utf8");
 		assert.ok(log.includes(`manifest ${join(ROOT, "manifest.json")}`), log);
+	});
+
+	it("refuses an SDK that is too old, and says nothing else", () => {
+		write("tools/VERSION", "8.2.3\n");
+		changeEngine();
+		const { status, stderr } = build();
+		assert.match(`${status} ${stderr}`, /^1 .*OLD_SDK: .*is release 8.2.3.*xs-dev setup/s);
+		assert.doesNotMatch(stderr, /UNCHECKED/);
 	});
 
 	it("keeps the log of a build that fails, and shows its first errors, whatever mcconfig reports", () => {
@@ -139,7 +139,7 @@ describe("the builds for an ESP32", () => {
 
 	describe("of a project", () => {
 		function balsa(line: string, variables: NodeJS.ProcessEnv = {}) {
-			const env = { ...process.env, HOME: sdks, MODDABLE: sdks, IDF_PATH: sdks, ...variables };
+			const env = { ...process.env, ...ofSdks, ...variables };
 			const words = [join(ROOT, "host/cli/balsa.mjs"), "esp32", ...line.split(" ")];
 			return spawnSync(process.execPath, words, { cwd: join(sdks, "project"), env, encoding: "utf8" });
 		}
@@ -151,10 +151,7 @@ describe("the builds for an ESP32", () => {
 			assert.match(balsa(BUILD_IT).stderr, /NO_MANIFEST: .*npm install/);
 			include(join(ROOT, "firmware/manifests/manifest-application.json"));
 			const { status, stderr } = balsa(BUILD_IT, { MODDABLE: "", PATH: "/nowhere" });
-			assert.match(
-				stderr,
-				/^balsa: NO_TOOLS: .*\$MODDABLE.*setup --release \d.*\n {2}tsc: .*\n {2}ninja: .*\n {2}idf.py: /s,
-			);
+			assert.match(stderr, /^balsa: NO_TOOLS: .*\$MODDABLE.*xs-dev setup.*\n {2}tsc: .*\n {2}ninja: .*\n {2}idf.py: /s);
 			assert.deepEqual([status, existsSync(join(sdks, "project/build"))], [1, false]);
 			assert.match(balsa("flash /dev/null").stderr, /NO_IMAGE/);
 		});
@@ -186,11 +183,10 @@ describe("the builds for an ESP32", () => {
 				assert.match(build(shell, "--interpreter").stdout, /export.sh" && python -m esptool/);
 			});
 
-			it("prefer the checked release, follow xs-dev's script, and obey a variable", () => {
-				install(`moddable-${CHECKED_RELEASE}`, "esp32/esp-idf", "own");
-				write(".local/share/moddable/xs/includes/xsmc.h", "");
+			it("follow xs-dev's script, and obey a variable", () => {
+				install("esp32/esp-idf", "own");
+				for (const [path, text] of Object.entries(SMALL_SDK)) write(`.local/share/moddable/${path}`, text);
 				const chosen = () => /MODDABLE="(.*?)"/.exec(balsa(`${BUILD_IT} --print`, shell).stdout)?.[1];
-				assert.equal(chosen(), share(`moddable-${CHECKED_RELEASE}`));
 				write(".local/share/xs-dev-export.sh", `export MODDABLE=${share("own")}\nexport MODDABLE=/gone`);
 				assert.equal(chosen(), share("own"));
 				const { stderr } = balsa(BUILD_IT, { ...shell, MODDABLE: share("moddable"), IDF_PATH: "/typo" });
@@ -199,7 +195,7 @@ describe("the builds for an ESP32", () => {
 
 			it("say where they have looked, and why export.sh has failed", () => {
 				const { stderr } = balsa(BUILD_IT, shell);
-				for (const text of [share("moddable"), share("esp32/esp-idf"), "--release", "--device esp32", "cmake"])
+				for (const text of [share("moddable"), share("esp32/esp-idf"), "xs-dev setup`", "--device esp32", "cmake"])
 					assert.ok(stderr.includes(text), stderr);
 				install("moddable", "esp32/esp-idf");
 				write("export.sh", "echo no Python; return 1");
@@ -246,15 +242,10 @@ describe("the builds for an ESP32", () => {
 				assert.equal(status, 0, stderr);
 			});
 
-			it("add each component before CMake runs, and say that this needs the internet", () => {
-				const components = ["onewire_bus", "led_strip"];
-				const adds = components.map((name) => `grep -q ${name} main.yml || idf.py add-dependency "espressif/${name}"`);
-				write("rules", `BUILD_DEPENDENCIES = ${adds.join("& ")}\n`);
-				const variables = { ...shell, COMPONENTS: components.join(" ") };
-				const { status, stderr } = balsa(`${BUILD_IT} --interpreter`, variables);
-				assert.equal(status, 0, stderr);
-				const offline = balsa(`${BUILD_IT} --interpreter`, { ...variables, OFFLINE: "1" });
-				assert.match(offline.stderr, /Cannot establish.*espressif\/onewire_bus.*internet/s);
+			it("say that a component needs the internet", () => {
+				const PRINTS = "ERROR: Cannot establish a connection to the component registry.";
+				const offline = balsa(`${BUILD_IT} --interpreter`, { ...shell, PRINTS, ENDS_WITH: "2" });
+				assert.match(offline.stderr, /Cannot establish.*internet/s);
 			});
 		});
 
@@ -277,8 +268,8 @@ describe("the builds for an ESP32", () => {
 			assert.deepEqual(Object.keys(modules), ["balsa", "core/reply", "*", "~"]);
 			assert.match(run("main.ts"), /is slower: .*main.ts needs the types of core\/reply.*completed\/manifest.json/s);
 			assert.match(run("main.js", " --interpreter"), /manifest \S+\/completed\/manifest.json/);
-			write("tools/VERSION", "9.5.0\n");
-			assert.match(run("main.js"), /UNCHECKED_SDK: .* is 9.5.0.*manifest \S+\/completed\/manifest.json/s);
+			changeEngine();
+			assert.match(run("main.js"), /UNCHECKED_SDK: .*manifest \S+\/completed\/manifest.json/s);
 		});
 
 		it("refuse profile F with a stack of 512 slots, and warn of a stack that is too small for any member", () => {
@@ -337,7 +328,7 @@ describe("the builds for an ESP32", () => {
 			include(join(ROOT, "firmware/manifests/manifest-application-f.json"));
 			const run = (line: string) => balsa(line, { PATH: path });
 			const printed = run(`${BUILD_IT} ledPin=2 --print`).stdout;
-			assert.match(printed, /SDKCONFIGPATH=.* mcconfig -m .* 'ledPin=2'\n$/);
+			assert.match(printed, /BALSA_SDKCONFIG=.* mcconfig -m .* 'ledPin=2'\n$/);
 			const { status, stderr } = run(BUILD_IT);
 			assert.equal(status, 0, stderr);
 			assert.match(readFileSync(join(sdks, "project/build/image/build.log"), "utf8"), /partitions-f.csv/);

@@ -50,7 +50,7 @@ describe("a simulated board", () => {
 		await untilStarted(boards);
 		boards.all[0].sendSerial(1, "x".repeat(129));
 		await boards.advance(100);
-		await assert.rejects(boards.advance(100), /holds 128 bytes, and loses the rest/);
+		await assert.rejects(boards.advance(100), /holds 128 bytes, and has overflowed/);
 	});
 
 	it("refuses a pin that is no number, and a condition that is no function", async () => {

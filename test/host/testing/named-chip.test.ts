@@ -27,7 +27,7 @@ describe("a project that names its chip", () => {
 		["new Digital(22, Digital.Output)", C3, C6, /ESP32-C3, use pins 0 to 11 or 18 to 21/],
 		["new Digital(15, Digital.Input)", "esp32/xiao_esp32c3", "esp32/m5nanoc6", /the flash needs it/],
 		['new Cluster().lead("a").output(40)', C6, S3, /ESP32-C6, use pins 0 to 23/],
-		["Digital.write(35, 1)", "esp32", S3, /pin 35 is only an input/],
+		["Digital.write(35, 1)", "esp32/nodemcu", S3, /pin 35 is only an input/],
 		["new Analog({ pin: 5 })", C3, C6, /use pins 0 to 4/],
 		["new PWM({ pin: 5, resolution: 16, hz: 50 })", C3, C6, /resolution: it must be from 1 to 14/],
 		["new PWM({ pin: 5, resolution: 8, hz: 70 })", C3, S3, /from 71 to/],
@@ -43,14 +43,20 @@ describe("a project that names its chip", () => {
 		["new Serial({ port: 2, baud: 9600, receive: 5 })", /only port 1/],
 		["new Analog({ pin: 1 }); new Analog({ pin: 2, esp32: { attenuation: 6 } })", /attenuation of pin 1/],
 		['new Cluster().lead("a").output(4); Digital.write(4, 1)', /pin 4 is the output of a job/],
-		["for (const pin of [1, 2, 3, 4, 5]) new PWM({ pin })", /only 4 PWM outputs/],
+		["for (const pin of [0, 1, 2, 3, 4, 5, 6]) new PWM({ pin })", /only 6 PWM outputs/],
+		["for (const pin of [1, 2, 3, 4, 5]) new PWM({ pin, hz: 100 * pin })", /only 4 different pairs/],
 	] as const)
 		it(`cannot use ${code} on any chip`, async () => {
 			for (const target of [C3, undefined]) await assert.rejects(on(target, code), advice);
 		});
 
+	it("has a pull-up at a PWM output that it has closed, but not at one that another has replaced", async () => {
+		assert.equal((await on(C6, "new PWM({ pin: 2 }).close();")).all[0].pin(2), true);
+		assert.equal((await on(C6, "new PWM({ from: new PWM({ pin: 2 }), hz: 500 });")).all[0].pin(2), false);
+	});
+
 	it("has the chip's default pins, and a clock in 1970 unless the test gives a date", async () => {
-		const code = 'trace(device.I2C.default.data, " ", new Date().getFullYear(), "\\n");';
+		const code = 'trace(device.i2c.default.data, " ", new Date().getFullYear(), "\\n");';
 		assert.ok((await on(C3, code)).all[0].lines.includes("2 1970"));
 		assert.ok((await on(S3, code, { date: "2030-05-06" })).all[0].lines.includes("4 2030"));
 		assert.ok((await on(undefined, code)).all[0].lines.includes("6 2026"));
@@ -81,7 +87,7 @@ describe("a project that names its chip", () => {
 		["new device.io.Digital({ pin: 0, mode: Digital.InputPullUp })", S3, C6],
 		['new Cluster().lead("a").output(9)', C6, S3],
 		["new PWM({ pin: 9 })", C3, S3],
-		["Digital.read(12)", "esp32", S3],
+		["Digital.read(12)", "esp32/nodemcu", S3],
 	])
 		it(`gets a note about a strapping pin for ${code} on ${strapped}, unlike on ${other}`, async () => {
 			assert.match((await notesOn(strapped, code))[0], /pin \d+ is a strapping pin .* at a reset/);
@@ -108,7 +114,7 @@ describe("a project that names its chip", () => {
 		assert.match(boards.all[0].lines.join("\n"), /^400 read failed: .* the bus hangs/m);
 	});
 
-	it("loses the serial bytes beyond 128 that arrive while it is blocked, and says why", async () => {
+	it("loses all serial bytes if more than 128 arrive while it is blocked, and says why", async () => {
 		const received = async (bytes: number, pauseMs: number, sentAtMs: number) => {
 			const boards = await on(undefined, SERIAL, { expectedErrors: /serial port/ });
 			const [board] = boards.all;
@@ -116,11 +122,14 @@ describe("a project that names its chip", () => {
 			await boards.advance(sentAtMs);
 			board.sendSerial(1, "x".repeat(bytes));
 			await boards.advance(pauseMs + 200);
-			return [Number(board.lines.at(-1)), board.lines.some((line) => /has lost \d+ bytes.*only 128/.test(line))];
+			return [
+				Number(board.lines.findLast((line) => /^\d+$/.test(line)) ?? 0),
+				board.lines.some((line) => /has lost \d+ bytes.*only 128/.test(line)),
+			];
 		};
 		// The line carries 576 bytes in the five ticks of the pause.
-		assert.deepEqual(await received(1000, 45, 0), [1000 - 576 + 128, true]);
-		assert.deepEqual(await received(1000, 500, 0), [128, true]);
+		assert.deepEqual(await received(1000, 45, 0), [1000 - 576, true]);
+		assert.deepEqual(await received(1000, 500, 0), [0, true]);
 		assert.deepEqual(await received(1000, 500, 490), [1000, false]);
 		assert.deepEqual(await received(128, 500, 0), [128, false]);
 	});
@@ -130,6 +139,7 @@ describe("a project that names its chip", () => {
 		for (const wrong of ["esp32c6", { target: "c6" }, { targte: C6 }])
 			await assert.rejects(naming(wrong), /in this form/);
 		await assert.rejects(naming({ target: "esp32/m5dial" }), /Add "chip" beside "target"/);
+		await assert.rejects(naming({ target: "esp32" }), /write "esp32\/nodemcu"/);
 		await naming({ target: "esp32/m5dial", chip: "esp32s3" });
 	});
 

@@ -58,19 +58,15 @@ describe("a simulated board", () => {
 		for (const key of keys) for (const iterator of iterators) assert.equal(iterator.next().value[0], key);
 	});
 
-	describe("has the global System,", () => {
-		it("with its timers", async () => {
-			const code = `${SAY} let count = 0; const timer = System.setInterval(() => say(++count), 200);
-				System.setTimeout(() => System.clearInterval(timer), 700); System.clearTimeout(System.setTimeout(say, 100));`;
-			assert.deepEqual(await (await start(code, {}, including("application", "io"))).said(2000), ["1", "2", "3"]);
-		});
+	it("lacks the global System, as a chip does, and says what to use", async () => {
+		for (const code of ["System.setTimeout(say, 100)", "System.restart()"])
+			await assert.rejects(
+				start(`${SAY} ${code};`).then(({ said }) => said(1000)),
+				/System is not defined: .*use the module "timer", or device.system.restart/,
+			);
+	});
 
-		it("whose slow timers tryFaults follows", async () => {
-			const program = project(`${START} System.setTimeout(() => stop(), 600_000);`);
-			const options = { program, boards: 1, key: false, seeds: 1, faults: 0, thorough: false };
-			await assert.rejects(tryQuietly(options, false), /stop is not defined/);
-		});
-
+	describe("has device.system,", () => {
 		for (const [where, code] of [
 			["a timer", "Timer.set(restart, 4000)"],
 			["an async function", "cluster.ready().then(restart)"],
@@ -78,20 +74,12 @@ describe("a simulated board", () => {
 			["onStart", 'cluster.lead("a", { onStart: restart, onStop() {} })'],
 		])
 			it(`whose restart ends the program at once in ${where}`, async () => {
-				const restart = 'function restart() { say("before"); System.restart(); say("after"); }';
+				const restart = 'function restart() { say("before"); device.system.restart(); say("after"); }';
 				const { board, boards, said } = await start(`${START} ${restart} ${code}`);
 				await boards.until(() => board.boots === 2);
 				assert.deepEqual(await said(100), ["before"]);
 				assert.match(board.lines.join(), /started by software/);
 			});
-
-		it("which resolves a name only with the internet, and does not sleep", async () => {
-			const code = `${START} System.deepSleep(1e6); Timer.repeat(() => System.resolve("a.example", say), 5000);`;
-			const { boards, said } = await start(code);
-			await said(6000);
-			boards.setInternet(false);
-			assert.deepEqual(await said(5000), ["a.example,192.0.2.1", "a.example,"]);
-		});
 	});
 
 	it("has the profile of its manifest, unless the test gives one", async () => {

@@ -9,6 +9,7 @@ import { type Board, Boards, type BoardsOptions } from "../../../host/exports/te
 import { tryQuietly } from "../../../host/testing/faults/try-faults.ts";
 import { readingsOf, writeSensorProject } from "../../../scripts/build/sensors-page.ts";
 import { page } from "../../docs/references.ts";
+import { SMALL_SDK } from "../build/moddable/small-sdk.ts";
 import { SAY, startOne, untilStarted } from "./one-board.ts";
 import { projects } from "./project.ts";
 
@@ -31,12 +32,12 @@ describe("a driver of the SDK", () => {
 	const project = projects();
 	const named = process.env["MODDABLE"];
 	const PROGRAM = `import sample from "embedded:sensor/Probe"; ${SAY}\nsay(sample());`;
-	const MANIFEST = { include: ["./node_modules/balsa/manifest-io.json", "$(MODULES)/drivers/probe/manifest.json"] };
+	const MANIFEST = { include: ["./node_modules/balsa/manifest-application.json", "$(MODULES)/drivers/probe"] };
 
 	function install(driver: string): void {
 		const modules = { "embedded:sensor/Probe": "$(HERE)/probe" };
 		write((process.env["MODDABLE"] = dirname(project(""))), {
-			"xs/includes/xsmc.h": "",
+			...SMALL_SDK,
 			"modules/drivers/probe/manifest.json": JSON.stringify({
 				build: { HERE: "$(MODDABLE)/modules/drivers/probe" },
 				modules,
@@ -131,10 +132,8 @@ describe("a driver of the SDK", () => {
 			/Correct that path/,
 		);
 		await assert.rejects(said(project(PROGRAM, { include: "$(MODULES)/drivers/prob" })), /Correct that path/);
-		await assert.rejects(
-			said(project(PROGRAM, { include: "$(MODULES)/drivers/probe" })),
-			/probe is a folder: name its manifest/,
-		);
+		write(String(process.env["MODDABLE"]), { "tools/VERSION": "8.2.3" });
+		await assert.rejects(said(project(PROGRAM, MANIFEST)), /OLD_SDK/);
 		for (const driver of [
 			`export default function () @ "xs_probe";`,
 			`export default () => native("xs_probe").call();`,

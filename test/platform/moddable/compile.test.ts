@@ -6,7 +6,6 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { globSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { chipOf } from "../../../host/build/moddable/chips.ts";
 import { ROOT } from "../../../host/paths.ts";
 import { RISCV_COMPILER, RISCV_FLAGS } from "../../../scripts/build/riscv.ts";
 import { suiteFolder } from "../../folders.ts";
@@ -46,9 +45,9 @@ function filesOf(suffix: string): string[] {
 	return FOLDERS.flatMap((folder) => globSync(`*${suffix}`, { cwd: folder }).map((name) => join(folder, name)));
 }
 
-/** @returns the compiler with the SDK's flags, and with those that Balsa adds for a chip */
+/** @returns the compiler with the SDK's flags for a chip */
 function compilerFor(chip: string): string[] {
-	return [RISCV_COMPILER ?? "", ...RISCV, ...(chipOf(chip).compilerFlags?.split(" ") ?? [])];
+	return [RISCV_COMPILER ?? "", ...RISCV, ...(chip === "esp32c6" ? ["-march=rv32imac"] : [])];
 }
 
 /** @returns the symbols that our files need, and that not every chip has */

@@ -23,12 +23,6 @@ int64_t esp_timer_get_time(void);
 int xTaskCreate(void (*run)(void *), const char *name, uint32_t stackBytes, void *argument, unsigned priority, void *task);
 void vTaskDelete(void *task);
 
-/* esp_tls_errors.h includes mbedtls/ssl.h. */
-#define MBEDTLS_X509_BADCERT_NOT_TRUSTED 0x08
-typedef struct Transport mbedtls_ssl_config;
-typedef char mbedtls_x509_crt;
-void mbedtls_ssl_conf_verify(mbedtls_ssl_config *configuration, int (*verify)(void *, mbedtls_x509_crt *, int, uint32_t *), void *context);
-
 typedef struct { esp_err_t last_error; } *esp_tls_error_handle_t;
 typedef struct Transport *esp_transport_handle_t;
 esp_transport_handle_t esp_transport_tcp_init(void);

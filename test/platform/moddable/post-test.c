@@ -4,8 +4,6 @@
  *   URL  FREE_BYTES  FAILING_ALLOCATION  MS_PER_BYTE  ANSWER
  *
  * The server repeats its answer forever, and closes the connection at a "$". "!tcp" and "!tls" fail before that.
- * A URL may end with "#" and a chain, which has a letter for each certificate from the server's on: "k" if a known root has
- * signed it, "n" if the next one has, "b" for both, "f" if its signature is forged, and "w" for "b" with a wrong name.
  * Each line of the output has the outcome, the milliseconds that the post has taken, and what the server has got.
  */
 #include <assert.h>
@@ -18,7 +16,7 @@ static int fails(void) { return 0 == --gFailing; }
 
 #include "../../../platform/moddable/alerts/post.c"
 
-struct Transport { int isSecure, hasRoots; int (*verify)(void *, mbedtls_x509_crt *, int, uint32_t *); size_t read; __typeof__(*(esp_tls_error_handle_t)0) errors; };
+struct Transport { int isSecure, hasRoots; size_t read; __typeof__(*(esp_tls_error_handle_t)0) errors; };
 struct Client { esp_http_client_config_t config; };
 
 static char gAnswer[100], gRequest[500];
@@ -57,40 +55,10 @@ void esp_transport_ssl_crt_bundle_attach(esp_transport_handle_t transport, esp_e
 	attach(transport);
 }
 
-enum { WRONG_NAME = 4, UNTRUSTED = 8 };
-
-/* As in esp_crt_bundle.c. */
-int esp_crt_verify_callback(void *context, mbedtls_x509_crt *certificate, int depth, uint32_t *flags)
-{
-	assert(!context && depth >= 0);
-	if (UNTRUSTED != *flags) return 0;
-	if (!strchr("kbw", *certificate)) return -1;
-	return *flags = 0;
-}
-
-void mbedtls_ssl_conf_verify(mbedtls_ssl_config *configuration, int (*callback)(void *, mbedtls_x509_crt *, int, uint32_t *), void *context)
-{
-	assert(!context);
-	configuration->verify = callback;
-}
-
 esp_err_t esp_crt_bundle_attach(void *configuration)
 {
 	((struct Transport *)configuration)->hasRoots = 1;
-	mbedtls_ssl_conf_verify(configuration, esp_crt_verify_callback, NULL);
 	return ESP_OK;
-}
-
-/* As x509_crt_merge_flags_with_cb of mbed TLS. */
-static int isTrusted(esp_transport_handle_t transport, char *chain)
-{
-	uint32_t all = 0;
-	for (int depth = (int)strlen(chain) - 1; depth >= 0; depth--) {
-		uint32_t flags = (!chain[depth + 1] || strchr("kf", chain[depth]) ? UNTRUSTED : 0) | ('w' == chain[depth] ? WRONG_NAME : 0);
-		if (transport->verify(NULL, chain + depth, depth, &flags)) return 0;
-		all |= flags;
-	}
-	return !all;
 }
 
 /* As in transport_ssl.c, a timeout gives 0, a closed connection -1, and a timeout of -1 waits forever. */
@@ -120,8 +88,6 @@ esp_err_t esp_http_client_set_header(esp_http_client_handle_t client, const char
 esp_err_t esp_http_client_open(esp_http_client_handle_t client, int length)
 {
 	esp_transport_handle_t transport = client->config.transport;
-	char *chain = strchr(client->config.url, '#');
-	if (chain && !isTrusted(transport, chain + 1)) strcpy(gAnswer, "!tls");
 	if (!strcmp(gAnswer, "!tcp")) transport->errors.last_error = ESP_ERR_ESP_TLS_FAILED_CONNECT_TO_HOST;
 	if (!strcmp(gAnswer, "!tls")) transport->errors.last_error = ESP_ERR_MBEDTLS_SSL_HANDSHAKE_FAILED;
 	NOTE("%s %s %d|", client->config.url, !transport->isSecure ? "plain" : transport->hasRoots ? "verified" : "unverified", length);

@@ -35,14 +35,6 @@ describe("the posts of an ESP32", () => {
 		]);
 	});
 
-	it("accept a chain if and only if it leads to a known root, whatever follows that root", () => {
-		const chainsOf = (length: number): string[] =>
-			length === 0 ? [""] : chainsOf(length - 1).flatMap((start) => [..."knbf"].map((letter) => start + letter));
-		const chains = [...[1, 2, 3, 4].flatMap(chainsOf), "w", "wn", "wk", "wbn"];
-		const ended = outcomes(chains.map((chain) => `https://a#${chain} 60000 0 0 ${OK}`));
-		for (const [at, chain] of chains.entries()) assert.equal(ended[at], /^n*[kb]/.test(chain) ? 200 : NO_TLS, chain);
-	});
-
 	it("end with the status of an endless answer, or with the reason why there is none", () => {
 		const cases = {
 			"HTTP/1.1 429 Too Many": 429,

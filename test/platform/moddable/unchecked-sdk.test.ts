@@ -1,11 +1,10 @@
-/** With a release of the Moddable SDK that is not checked, C reads no private structure of XS, or does not compile. */
+/** With a Moddable SDK whose engine is not checked, C reads no private structure of XS, or does not compile. */
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Plugin } from "esbuild";
 import { buildHost } from "../../../host/build/emulated/build.ts";
-import { CHECKED_RELEASE } from "../../../host/build/moddable/release.ts";
 import { compileObjects } from "../../../host/build/toolchain/objects.ts";
 import { BUILD, NATIVE, QEMU, ROOT } from "../../../host/paths.ts";
 import { must } from "../../../host/system/process.ts";
@@ -65,26 +64,11 @@ describeXs("the C of an ESP32, with an SDK that is not checked", () => {
 		assert.match(await must(path, []), SUM);
 	});
 
-	it("refuses compact code, and names the checked release", () => {
+	it("refuses compact code, and says why", () => {
 		for (const file of [...filesOf("platform/moddable/translated"), ...filesOf("platform/moddable/host")]) {
 			const preprocess = (checked: number) => gcc(...sdkFlags(checked), "-E", "-o", join(FOLDER, "out.i"), file);
-			assert.ok(preprocess(0).stderr.includes(`needs release ${CHECKED_RELEASE} of`), file);
+			assert.ok(preprocess(0).stderr.includes("whose engine is checked"), file);
 			assert.equal(preprocess(1).status, 0, file);
-		}
-	});
-
-	it("is chosen by the manifest, so also for a plain mcconfig", () => {
-		const { build } = JSON.parse(readFileSync(join(ROOT, "firmware/manifests/manifest-library.json"), "utf8")).platforms
-			.esp32;
-		const options = build.C_INCLUDES.replace(/\$\(\w+\)/g, FOLDER);
-		const isChecked = () =>
-			Number(spawnSync("sh", ["-c", `echo ${options}`], { encoding: "utf8" }).stdout.split("CHECKED=")[1]);
-		rmSync(join(FOLDER, "tools"), { force: true, recursive: true });
-		assert.equal(isChecked(), 0);
-		mkdirSync(join(FOLDER, "tools"), { recursive: true });
-		for (const release of ["9.5.0", `${CHECKED_RELEASE}0`, CHECKED_RELEASE]) {
-			writeFileSync(join(FOLDER, "tools/VERSION"), release);
-			assert.equal(isChecked(), Number(release === CHECKED_RELEASE), release);
 		}
 	});
 

@@ -1,4 +1,4 @@
-// What the SDK's modules do on an ESP32, read from the sources of SDK 8.2.3. Each stand-in runs this program.
+// What the SDK's modules do on an ESP32, read from the sources of SDK 10.5.0. Each stand-in runs this program.
 import Cluster from "balsa";
 import Digital from "pins/digital";
 import Time from "time";
@@ -20,7 +20,7 @@ function thrown(act) {
 	}
 }
 
-function using(object, use) {
+function withOpen(object, use) {
 	try {
 		return use(object);
 	} finally {
@@ -45,16 +45,29 @@ const CASES = [
 		},
 	],
 	[
-		"System has timers, and its deepSleep returns",
-		2,
+		"a timer with an interval of 0 repeats",
+		true,
 		async () => {
 			let calls = 0;
-			System.deepSleep(1_000_000);
-			System.clearTimeout(System.setTimeout(() => (calls += 10), 10));
-			const timer = System.setInterval(() => ++calls === 2 && System.clearInterval(timer), 10);
-			while (calls < 2) await sleep(10);
-			await new Promise((resolve) => System.setTimeout(resolve, 50));
-			return calls;
+			const timer = Timer.repeat(() => calls++, 0);
+			await sleep(100);
+			Timer.clear(timer);
+			return calls > 1;
+		},
+	],
+	[
+		"a delay must be a number from 0 on, also for device.system.sleep",
+		["invalid delay", "invalid delay", "nothing", "invalid delay"],
+		() => [...[-1, Number.NaN, 0].map((ms) => thrown(() => Timer.delay(ms))), thrown(() => device.system.sleep(-1))],
+	],
+	[
+		"`using` closes a pin",
+		"nothing",
+		() => {
+			{
+				using _ = new Pin({ pin: 8, mode: Pin.Input });
+			}
+			return thrown(() => new Pin({ pin: 8, mode: Pin.Input }).close());
 		},
 	],
 	[
@@ -104,7 +117,7 @@ const CASES = [
 		"pins/digital takes a value as a number of one byte",
 		[100, 0, 100, 0, 0],
 		() =>
-			using(new Digital(2, Digital.Output), (pin) =>
+			withOpen(new Digital(2, Digital.Output), (pin) =>
 				["1", "0", true, 256, "on"].map((value) => pin.write(value) ?? percent(2)),
 			),
 	],
@@ -112,7 +125,7 @@ const CASES = [
 		"opening a high pin again, or making it an input, ends its high level; closing it does not",
 		[100, 0, 0],
 		() => {
-			using(new Digital(2, Digital.Output), (pin) => pin.write(1));
+			withOpen(new Digital(2, Digital.Output), (pin) => pin.write(1));
 			const closed = percent(2);
 			const pin = new Digital(2, Digital.Output);
 			const reopened = percent(2);
@@ -131,17 +144,17 @@ const CASES = [
 		"an ECMA-419 pin opens once, and its direction is fixed",
 		["in use", "can't read output", "can't write input"],
 		() => [
-			...using(new Pin({ pin: 8, mode: Pin.Output }), (pin) => [
+			...withOpen(new Pin({ pin: 8, mode: Pin.Output }), (pin) => [
 				thrown(() => new PWM({ pin: 8 })),
 				thrown(() => pin.read()),
 			]),
-			using(new Pin({ pin: 8, mode: Pin.Input }), (pin) => thrown(() => pin.write(1))),
+			withOpen(new Pin({ pin: 8, mode: Pin.Input }), (pin) => thrown(() => pin.write(1))),
 		],
 	],
 	[
 		"an output that is active low begins high, and close releases it",
 		[100, 0],
-		() => [using(new Pin({ pin: 8, mode: Pin.Output, activeLow: true }), () => percent(8)), percent(8)],
+		() => [withOpen(new Pin({ pin: 8, mode: Pin.Output, activeLow: true }), () => percent(8)), percent(8)],
 	],
 	[
 		"edges that come together lead to one call, and only the chosen edge counts",
@@ -164,8 +177,8 @@ const CASES = [
 		"an analog input has 12 bits, and saturates at 2.45 V",
 		[12, 1671, 4095, "not analog pin"],
 		() => [
-			...using(new Analog({ pin: 0 }), (input) => [input.resolution, input.read()]),
-			using(new Analog({ pin: 1 }), (input) => input.read()),
+			...withOpen(new Analog({ pin: 0 }), (input) => [input.resolution, input.read()]),
+			withOpen(new Analog({ pin: 1 }), (input) => input.read()),
 			thrown(() => new Analog({ pin: 22 })),
 		],
 	],
@@ -173,7 +186,7 @@ const CASES = [
 		"PWM takes steps up to its resolution, and the largest is always high",
 		[1024, 10, 50, 100, "invalid value", 0],
 		() => [
-			...using(new PWM({ pin: 5 }), (pwm) => [
+			...withOpen(new PWM({ pin: 5 }), (pwm) => [
 				pwm.hz,
 				pwm.resolution,
 				pwm.write(512) ?? percent(5),
@@ -184,20 +197,20 @@ const CASES = [
 		],
 	],
 	[
-		"PWM has four channels, and a lowest frequency",
+		"PWM has six channels, and a lowest frequency",
 		["no ledc channel", "invalid hz for this resolution"],
 		() => {
-			const all = [10, 11, 12, 13].map((pin) => new PWM({ pin }));
-			const fifth = thrown(() => new PWM({ pin: 14 }));
+			const all = [10, 11, 12, 13, 18, 19].map((pin) => new PWM({ pin }));
+			const seventh = thrown(() => new PWM({ pin: 14 }));
 			for (const pwm of all) pwm.close();
-			return [fifth, thrown(() => new PWM({ pin: 14, hz: 50, resolution: 8 }))];
+			return [seventh, thrown(() => new PWM({ pin: 14, hz: 50, resolution: 8 }))];
 		},
 	],
 	[
 		"I2C gives a buffer for a count and a count for a buffer, and refuses an array",
 		[[1, 2], 2, "invalid buffer", 0x0201, 0x0102],
 		() =>
-			using(new SMBus({ ...BUS, address: 0x11 }), (chip) => [
+			withOpen(new SMBus({ ...BUS, address: 0x11 }), (chip) => [
 				list(chip.read(2)),
 				chip.read(new Uint8Array(2)),
 				thrown(() => chip.write([1])),
@@ -209,7 +222,7 @@ const CASES = [
 		"an I2C address without a device fails, and an empty write finds that out",
 		["read failed", "write failed", 1, "duplicate address"],
 		() =>
-			using(new I2C({ ...BUS, address: 0x12 }), (bus) => [
+			withOpen(new I2C({ ...BUS, address: 0x12 }), (bus) => [
 				thrown(() => bus.read(1)),
 				thrown(() => bus.write(Uint8Array.of(1))),
 				bus.write(new ArrayBuffer(0)),

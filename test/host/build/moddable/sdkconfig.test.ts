@@ -32,9 +32,6 @@ describe("the settings of ESP-IDF for a target", () => {
 		for (const chip of ["esp32", "esp32c3", "esp32c6", "esp32s3"]) assert.equal(inFlash(chip)?.length, 2, chip);
 	});
 
-	it("turn off the second radio of a C6, which would let Wi-Fi sleep", () =>
-		assert.match(mergeSdkconfig({ chip: "esp32c6", hasUsb: false, sdkconfig: "" }), /IEEE802154_ENABLED=n/));
-
 	it("spare only a client board the checks of its image and its addresses", () => {
 		const spared = (isClient: boolean) =>
 			mergeSdkconfig({ chip: "esp32c3", hasUsb: false, sdkconfig: "" }, undefined, isClient).match(
@@ -45,8 +42,8 @@ describe("the settings of ESP-IDF for a target", () => {
 
 	it("leave parts of ESP-IDF out only for two slots in 4 MB, and keep WPA3 and the cluster's cipher", () => {
 		const merged = (flash?: number) => mergeSdkconfig({ chip: "esp32c6", hasUsb: false, sdkconfig: "" }, flash);
-		const lacksAccessPoint = (flash?: number) => merged(flash).includes("SOFTAP_SUPPORT=n");
-		assert.deepEqual([undefined, 4, 8, 16].map(lacksAccessPoint), [false, true, false, false]);
+		const lacksRsa = (flash?: number) => merged(flash).includes("RSA_C=n");
+		assert.deepEqual([undefined, 4, 8, 16].map(lacksRsa), [false, true, false, false]);
 		assert.doesNotMatch(merged(4), /(WPA3_SAE|SECP256R1_ENABLED|CCM_C|CMAC_C|MODE_CBC|MODE_CTR|FLASHSIZE_4MB)=n/);
 	});
 

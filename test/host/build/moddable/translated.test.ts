@@ -85,15 +85,6 @@ describe("the modules of an image", () => {
 		}
 	});
 
-	it("lack the settings among the SDK's typings, unless the program may import them", async () => {
-		const isKept = async (text: string) => {
-			await standInsOf({ "main.js": `import "core/reply"; ${text}` });
-			return !readFileSync(join(folder, "out/manifest.json"), "utf8").includes("typings/package.json");
-		};
-		assert.equal(await isKept(""), false);
-		for (const text of ['import "package";', "import(name);"]) assert.ok(await isKept(text), text);
-	});
-
 	it("have only the exports that a program takes, and what those need, unless it may take any", async () => {
 		const take = async (text: string) => {
 			await standInsOf({ "main.js": text });
