@@ -21,7 +21,7 @@ const problemsOf = (work: Promise<unknown>) =>
 		(error) => [String(error)],
 	);
 
-/** Imports each driver on a simulated board. Only those with parts in C may fail. */
+/** Imports each driver on a simulated board. Only those with parts in C, or that import such a module, may fail. */
 export async function loadEach(sdk: string, folder: string): Promise<string[]> {
 	const [manifest, program] = [join(folder, "manifest.json"), join(folder, "main.js")];
 	const include = readdirSync(join(sdk, SENSORS), { recursive: true, encoding: "utf8" })
@@ -36,7 +36,9 @@ export async function loadEach(sdk: string, folder: string): Promise<string[]> {
 		writeFileSync(program, `import Driver from "${name}"; trace(typeof Driver, "\\n");`);
 		const started = Boards.start({ program, boards: 1, key: false });
 		const loaded = started.then((boards) => boards.until(() => boards.all[0].lines.includes("function"), 1000));
-		problems.push(...(await problemsOf(loaded)).map((problem) => `${name}: ${problem}`));
+		const [problem] = await problemsOf(loaded);
+		if (problem?.includes("has functions in C")) inC.push(name);
+		else if (problem !== undefined) problems.push(`${name}: ${problem}`);
 	}
 	const count = all.length - inC.length - problems.length;
 	console.log(

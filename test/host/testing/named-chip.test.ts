@@ -51,8 +51,8 @@ describe("a project that names its chip", () => {
 		});
 
 	it("has a pull-up at a PWM output that it has closed, but not at one that another has replaced", async () => {
-		assert.equal((await on(C6, "new PWM({ pin: 2 }).close();")).all[0].pin(2), true);
-		assert.equal((await on(C6, "new PWM({ from: new PWM({ pin: 2 }), hz: 500 });")).all[0].pin(2), false);
+		assert.equal((await on(C6, "new PWM({ pin: 2 }).close();")).all[0].pin(2), 1);
+		assert.equal((await on(C6, "new PWM({ from: new PWM({ pin: 2 }), hz: 500 });")).all[0].pin(2), 0);
 	});
 
 	it("has the chip's default pins, and a clock in 1970 unless the test gives a date", async () => {

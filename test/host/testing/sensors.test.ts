@@ -157,10 +157,10 @@ describe("simulated sensors", () => {
 	const COUNTER = `import PulseCount from "embedded:io/pulsecount"; ${SAY} new Cluster();`;
 
 	it("have the check values of common CRCs", async () => {
-		const code = `import { CRC8, CRC16 } from "crc"; const text = ArrayBuffer.fromString("123456789");
-			const all = [new CRC8(7), new CRC8(0x31, 0, true, true), new CRC16(0x8005, 0xffff, true, true), new CRC16(0x1021, 0xffff, 0, 0, 0xffff)];
+		const code = `import { CRC8, CRC16, CRC32 } from "crc"; const text = ArrayBuffer.fromString("123456789");
+			const all = [new CRC8(7), new CRC8(0x31, 0, true, true), new CRC16(0x8005, 0xffff, true, true), new CRC16(0x1021, 0xffff, 0, 0, 0xffff), new CRC32(0x04c11db7, -1, true, true, -1)];
 			say(all.map((crc) => (crc.checksum(text.slice(0, 4)), crc.checksum(text.slice(4)).toString(16))), OneWire.crc(text));`;
-		assert.deepEqual(await onBus(code), ["f4,a1,4b37,d64e,161"]);
+		assert.deepEqual(await onBus(code), ["f4,a1,4b37,d64e,cbf43926,161"]);
 	});
 
 	it("give 85 degrees until a DS18B20 has converted, which is quicker and coarser with 9 bits", async () => {
@@ -223,7 +223,7 @@ describe("the examples of docs/sensors.md that need no SDK", () => {
 	});
 
 	it("raise no alarm and start no fan at a missed reading of the hygrometer, but after some", async () => {
-		let humidity: number | undefined = 40;
+		let humidity: number | undefined = 0.4;
 		// It stands in for the SDK's driver, which `npm run check -- moddable` runs.
 		class SHT3x {
 			sample = () => ({ hygrometer: { humidity: humidity ?? assert.fail("no answer") } });
@@ -240,8 +240,10 @@ describe("the examples of docs/sensors.md that need no SDK", () => {
 		humidity = undefined;
 		assert.equal(await boards.pass(() => hasAlarm() || board.pin(19) === 1, 10_000), false);
 		await boards.until(() => hasAlarm() && board.pin(19), 12_000);
-		humidity = 40;
+		humidity = 0.4;
 		await boards.until(() => !hasAlarm() && !board.pin(19), 6000);
+		humidity = 0.95;
+		await boards.until(() => !hasAlarm() && board.pin(19), 6000);
 	});
 
 	it("count each pulse once if the contact bounces for 20 ms", async () => {

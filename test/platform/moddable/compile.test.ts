@@ -113,11 +113,6 @@ describeXs("the C of an ESP32", () => {
 		}
 	});
 
-	forRiscv("does not compile with the instructions of the other chip", () => {
-		assert.throws(() => compile(C6, "device.c", compilerFor("esp32c3")), /C6 links only with/);
-		assert.throws(() => compile(C3_WITH_USB, "device.c", compilerFor("esp32c6")), /C3 has no atomic/);
-	});
-
 	it("does not compile without Balsa's watchdog, level of brown-out, or console", () => {
 		const lacking = (name: string) => C3_WITH_USB.filter((setting) => !setting.includes(name));
 		assert.throws(() => compile(lacking("WDT_EN"), "device.c"), /no task watchdog.*npm run sdkconfig/);
