@@ -26,7 +26,8 @@ export function findTooOld(sdk: string): string | undefined {
 /** @returns undefined if compact code can run in the SDK's engine; otherwise how to get an SDK in which it can */
 export function findUnchecked(sdk: string): string | undefined {
 	if (isChecked(sdk)) return undefined;
-	return `UNCHECKED_SDK: the Moddable SDK in ${sdk} has changed the structures of XS that Balsa's compact code reads (fingerprint ${fingerprintOf(sdk)}). Install a later Balsa, or rename that folder and run \`xs-dev setup --release ${OLDEST_RELEASE}\` (docs/esp32.md#other-releases-of-the-sdk).`;
+	const fingerprint = fingerprintOf(sdk);
+	return `UNCHECKED_SDK: the Moddable SDK in ${sdk} has changed the structures of XS that Balsa's compact code reads (fingerprint ${fingerprint}). Install a later Balsa, or rename that folder and run \`xs-dev setup --release ${OLDEST_RELEASE}\` (docs/esp32.md#other-releases-of-the-sdk).`;
 }
 
 /** Follows the text of `findUnchecked` when a build goes on. */

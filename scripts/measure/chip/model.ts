@@ -1,6 +1,6 @@
 /**
  * A model of the time that a chip needs: a cycle for each instruction, and a read of the flash for each miss of its cache.
- * The settings are those that the SDK 8.2.3 gives each chip (build/devices/esp32/xsProj-CHIP/sdkconfig.defaults), or else
+ * The settings are those that the SDK 10.5.0 gives each chip (build/devices/esp32/xsProj-CHIP/sdkconfig.defaults), or else
  * the defaults of ESP-IDF 6.0. Balsa changes none of them. Paths without a folder are below ESP-IDF's `components`.
  */
 
