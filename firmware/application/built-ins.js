@@ -11,5 +11,11 @@ Object.assign(globalThis[DATE].prototype, {
 	},
 });
 
+// In the SDK 10.5.0, a decimal `parseInt` also reads a fraction and an exponent.
+const { parseInt: original } = Number;
+if (original("1.5") !== 1)
+	globalThis.parseInt = Number.parseInt = (text, radix) =>
+		original([0, 10].includes(radix | 0) ? /^\s*[+-]?(0x[\da-f]*|\d*)/i.exec(text)[0] : text, radix);
+
 // `Promise.any` rejects with this class, which the linker does not know.
 void AggregateError;

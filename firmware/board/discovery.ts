@@ -112,7 +112,8 @@ export function readMembers(
 		// Class and time to live.
 		reader.at += 6;
 		const end = reader.short() + reader.at;
-		const id = Number.parseInt(name, 10);
+		// `parseInt` of the SDK 10.5.0 also reads a fraction.
+		const id = Math.trunc(Number.parseInt(name, 10));
 		if (type === TYPE_SRV && id > 0 && name === `${id}-${cluster}.${SERVICE}`) {
 			// Priority and weight.
 			reader.at += 4;

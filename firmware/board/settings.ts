@@ -269,7 +269,8 @@ export class Settings {
 
 	/** @returns the id of the node that is bound to this board; NaN if there is none */
 	get boundId(): number {
-		return Number.parseInt(this.store.read(IDENTITY).split("/")[1], 10);
+		// `parseInt` of the SDK 10.5.0 takes the incarnation for a fraction.
+		return Math.trunc(Number.parseInt(this.store.read(IDENTITY).split("/")[1], 10));
 	}
 
 	/** @returns true if the bond has this board, and an earlier incarnation of this node */

@@ -75,7 +75,10 @@ describe("an application on an ESP32", () => {
 					needsOf(manifest),
 					board.replace("nodemcu", "esp32"),
 				);
-				const makefile: string = readFileSync(configure(SDK, folder, completed, "io", `esp32/${board}`).makefile, "utf8");
+				const makefile: string = readFileSync(
+					configure(SDK, folder, completed, "io", `esp32/${board}`).makefile,
+					"utf8",
+				);
 				for (const name of [...modules, "time", "sntp", "pins/digital"])
 					assert.ok(makefile.includes(`$(MODULES_DIR)/${name}.xsb:`), name);
 				assert.doesNotMatch(makefile, /setup\/network/);
