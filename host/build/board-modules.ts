@@ -32,7 +32,6 @@ export const SIMULATED: Readonly<Record<string, string>> = Object.freeze({
 	time: "time",
 	sntp: "sntp",
 	"embedded:provider/builtin": "provider",
-	"embedded:system": "system",
 	...Object.fromEntries(
 		["analog", "digital", "i2c", "pulsecount", "pwm", "serial", "smbus"].map((name) => [`embedded:io/${name}`, name]),
 	),

@@ -43,8 +43,7 @@ export function differenceAt(node: Node, sourceOf: (node: Node) => string): stri
 	const result = first?.type === "ArrowFunctionExpression" ? first.body : undefined;
 	if (/^(sort|toSorted)$/.test(method) && result?.type === "BinaryExpression" && /^[<>]=?$/.test(result.operator))
 		return "a comparison that returns true or false sorts differently on a chip. Return a number, such as a - b";
-	const builtIn =
-		/^(then|catch|finally|replace|replaceAll)$/.test(method) && node.arguments.map(sourceOf).find(isBuiltInMethod);
+	const builtIn = /^(then|catch|finally)$/.test(method) && node.arguments.map(sourceOf).find(isBuiltInMethod);
 	if (builtIn)
 		return `on a chip, ${method} does not take ${builtIn} for a function. Write (value) => ${builtIn}(value)`;
 	return BY_METHOD.get(method);

@@ -7,7 +7,19 @@ import PulseCount from "./pulsecount.ts";
 import PWM from "./pwm.ts";
 import Serial from "./serial.ts";
 import SMBus from "./smbus.ts";
-import system from "./system.ts";
+import wiring from "./wiring";
+
+const system = {
+	restart(): never {
+		wiring.platform.restart?.();
+		throw new Error("the program has called device.system.restart, and this is no board. Start it again");
+	},
+
+	/** On an ESP32 it only blocks. */
+	sleep(delayMs: number): void {
+		wiring.platform.timers.delay(delayMs);
+	},
+};
 
 const analog = { default: { io: Analog, ...chip.defaults.analog } };
 const i2c = { default: { io: I2C, ...chip.defaults.i2c } };
