@@ -101,7 +101,7 @@ export class UpdateSite {
 		chip.nvs.clear();
 		chip.config = {};
 		chip.start = (modules) => {
-			chip.config["plainProgram"] = "1";
+			chip.config["plainProgram"] ??= "1";
 			const update = slots.boot(chip.timers, (modules["natives"] as { restart(): void }).restart);
 			const load = loaderOf(board === this.client ? "client" : "a", slots.running);
 			const library = load({ ...modules, crypto: QUICK_CIPHER, update }, {}) as unknown as Library;
