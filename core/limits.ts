@@ -300,7 +300,7 @@ export function checkLimits(limits: Limits): void {
 		limits.logReserveEntries >= 8 && limits.logReserveEntries * 2 <= limits.logEntries,
 		"the log's reserve is out of range",
 	);
-	assert(limits.termRuns >= 16, "too few term runs");
+	assert(limits.termRuns >= 2, "too few term runs");
 	assert(limits.appendsInFlight >= 1 && limits.appendsInFlight <= 16, "appends in flight out of range");
 	assert(limits.proposals <= limits.logEntries - limits.logReserveEntries, "more proposals than entries in RAM");
 	assert(limits.snapshotEvery >= limits.logEntries, "snapshots closer together than the RAM log");

@@ -143,6 +143,7 @@ const RAFT = [
 	["data/"],
 	["state"],
 	["rules/"],
+	["adoption"],
 	["roles", "commit"],
 	["handlers/", "hand-over", "refusal", "faulty"],
 	["receive", "tick"],

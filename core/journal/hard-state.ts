@@ -24,13 +24,18 @@
  *
  * The fields from "moves" on are blank until a snapshot slot moves (slot-moves.ts). From then on the format is 4.
  *
+ * While the node has an adopted term (core/raft/adoption.ts), the format is 5. That term takes the place of
+ * "packed end". "Log offset" and "packed end" share the four bytes at 24, as a u16 each that counts program units, and
+ * the fields from "moves" on are never blank. A build that knows only formats 3 and 4 refuses a flash with any such
+ * slot, so these slots are overwritten as soon as the term is forgotten.
+ *
  * The sequence number of a write determines its slot in both copies. If the power failed during a program, that slot
  * may read as blank now and as something else later. So each boot skips a number, and erases a sector itself before it
  * starts to use that sector.
  */
 import { assert } from "../assert.ts";
 import { crc32c, fill } from "../bytes.ts";
-import { FORMAT_MOVED, FORMAT_VERSION, type Layout } from "./medium/layout.ts";
+import { FORMAT_ADOPTED, FORMAT_MOVED, FORMAT_VERSION, type Layout, PROGRAM_UNIT } from "./medium/layout.ts";
 import { BLANK, type Medium, REGION_HARD_STATE } from "./medium/medium.ts";
 import { HARD_STATE_DAMAGED, READY, UNKNOWN_FORMAT } from "./status.ts";
 
@@ -51,6 +56,17 @@ export const LEAD_ERASES = 512;
 
 /** Stands for no run (see `Copy`). */
 const NO_RUN = -1;
+
+/** Stands for NOT_FOUND in a field that counts program units. */
+const NO_UNITS = 0xffff;
+
+function toUnits(offset: number): number {
+	return offset === NOT_FOUND ? NO_UNITS : offset / PROGRAM_UNIT;
+}
+
+function fromUnits(units: number): number {
+	return units === NO_UNITS ? NOT_FOUND : units * PROGRAM_UNIT;
+}
 
 /** One of the two copies. Its two sectors are used alternately. A run is one pass through the slots of a sector. */
 class Copy {
@@ -106,6 +122,10 @@ export class HardState {
 	bootSequence = 0;
 	/** Sequence number of the log's head at that write. */
 	bootHead = 0;
+	/** 0 for none. */
+	adoptedTerm = 0;
+	/** The first run whose sectors hold no slot of format 5 any more. */
+	private cleanRun = 0;
 
 	private readonly medium: Medium;
 	private readonly slots: number;
@@ -159,7 +179,13 @@ export class HardState {
 		this.packedSector = view.getUint32(40, true);
 		this.packedEnd = view.getUint32(44, true);
 		this.wornSector = view.getUint32(48, true);
-		const hasMoved = view.getUint8(4) === FORMAT_MOVED;
+		this.adoptedTerm = 0;
+		if (view.getUint8(4) === FORMAT_ADOPTED) {
+			this.logOffset = fromUnits(view.getUint16(24, true));
+			this.packedEnd = fromUnits(view.getUint16(26, true));
+			this.adoptedTerm = view.getUint32(44, true);
+		}
+		const hasMoved = view.getUint8(4) !== FORMAT_VERSION;
 		this.moves = hasMoved ? view.getUint16(52, true) : 0;
 		this.homeLead = hasMoved ? view.getUint8(55) : 0;
 		this.gapStart = hasMoved ? view.getUint32(56, true) : 0;
@@ -315,11 +341,26 @@ export class HardState {
 		view.setUint32(44, this.packedEnd, true);
 		view.setUint32(48, this.wornSector, true);
 		this.medium.wantsErase = true;
-		if (this.moves === 0) return;
+		if (this.adoptedTerm > 0) this.stageAdoption();
+		else if (this.moves === 0) return fill(this.stage, 52, CRC_AT - 52, BLANK);
 		view.setUint16(52, this.moves, true);
 		view.setUint8(54, this.headInGap === 0 ? 0 : this.headInGap + 2 - this.gapStart);
 		view.setUint8(55, this.homeLead);
 		view.setUint32(56, this.gapStart, true);
+	}
+
+	private stageAdoption(): void {
+		const { view } = this;
+		view.setUint8(4, FORMAT_ADOPTED);
+		view.setUint16(24, toUnits(this.logOffset), true);
+		view.setUint16(26, toUnits(this.packedEnd), true);
+		view.setUint32(44, this.adoptedTerm, true);
+		this.noteAdoption(this.sequence);
+	}
+
+	/** Notes a slot of format 5. Its sector is erased for the run after the next one. */
+	private noteAdoption(sequence: number): void {
+		this.cleanRun = Math.max(this.cleanRun, this.runOf(sequence) + 2);
 	}
 
 	/** @returns false when the flash reads back other bytes */
@@ -343,9 +384,14 @@ export class HardState {
 	/**
 	 * Erases the sector that a copy needs next, once the sector in use is nearly full. A boot that writes only its boot
 	 * epoch erases nothing in advance, because in a boot loop each boot would erase the sector again.
-	 * @returns true when it erased
+	 * After an adoption it also repeats the last write, until no slot of format 5 is left.
+	 * @returns true when it erased or wrote
 	 */
 	prepare(): boolean {
+		if (this.adoptedTerm === 0 && this.runOf(this.sequence) < this.cleanRun && this.isReady()) {
+			this.save();
+			return true;
+		}
 		const run = this.runOf(this.sequence + ERASE_AHEAD_SLOTS);
 		if (!this.isInUse || run === this.runOf(this.sequence)) return false;
 		return this.prepareCopy(this.a, run) || this.prepareCopy(this.b, run);
@@ -389,8 +435,10 @@ export class HardState {
 			// Checked before the checksum, because half of the slots are blank.
 			if (view.getUint32(0, true) !== MAGIC) continue;
 			if (view.getUint32(CRC_AT, true) !== this.checksum(medium.scratch, flashOffset)) continue;
-			if (view.getUint8(4) !== FORMAT_VERSION && view.getUint8(4) !== FORMAT_MOVED) return false;
+			const format = view.getUint8(4);
+			if (format < FORMAT_VERSION || format > FORMAT_ADOPTED) return false;
 			const sequence = view.getUint32(16, true);
+			if (format === FORMAT_ADOPTED) this.noteAdoption(sequence);
 			if (sequence % (2 * this.slots) !== index || sequence <= copy.sequence) continue;
 			if (sequence >= this.sequence) this.take(view);
 			copy.sequence = sequence;

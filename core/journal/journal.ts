@@ -146,8 +146,9 @@ export class Journal {
 		return this.log.lastTerm;
 	}
 
-	/** Writes term and vote to both copies; durable when it returns (Raft figure 2: before the node responds). */
-	writeHardState(term: number, votedFor: number, votedIncarnation: number): void {
+	/** Writes the hard state to both copies; durable when it returns (Raft figure 2: before the node responds). */
+	writeHardState(term: number, votedFor: number, votedIncarnation: number, adoptedTerm = 0): void {
+		this.hardState.adoptedTerm = adoptedTerm;
 		this.hardState.write(term, votedFor, votedIncarnation);
 	}
 
@@ -288,7 +289,7 @@ export class Journal {
 	/**
 	 * Erases at most one sector in advance, for the log, the snapshot that is being written, or the hard state. Call it
 	 * once in each turn.
-	 * @returns true when it erased; this may have taken as long as the flash's longest stall
+	 * @returns true when it erased or wrote; this may have taken as long as the flash's longest stall
 	 */
 	prepare(): boolean {
 		if (!this.medium.wantsErase) return false;

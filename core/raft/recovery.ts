@@ -33,8 +33,7 @@ export function recoverEntry(node: RaftState, term: number): void {
 /** Restores the next entries of the journal up to `index`, which are all of `term`. */
 export function recoverEntries(node: RaftState, index: number, term: number): void {
 	const { log, snapshot } = node;
-	if (index === log.lastIndex) return;
-	assert(log.appendStored(index, term, snapshot.index), "the journal holds more terms than the limit");
+	if (index > log.lastIndex) log.appendStored(index, term, snapshot.index);
 }
 
 /**
@@ -47,12 +46,13 @@ export function recoverConfiguration(node: RaftState, bytes: Uint8Array, offset:
 }
 
 /**
- * Restores the term and the vote. Restore the log first, because its configurations decide which node has which slot.
+ * Restores the hard state. Restore the log first, because its configurations decide which node has which slot.
  * @param votedFor slot of the candidate, or NOBODY
  */
-export function recoverHardState(node: RaftState, term: number, votedFor: number): void {
+export function recoverHardState(node: RaftState, term: number, votedFor: number, adoptedTerm = 0): void {
 	node.term = term;
 	node.votedFor = votedFor;
+	node.log.adoptedTerm = adoptedTerm;
 }
 
 /**

@@ -3,9 +3,9 @@
  * Followers and candidates have the election timeout, and followers probe a silent leader before it ends.
  */
 import { NOBODY } from "../configuration.ts";
-import { ENTRY_HEADER_BYTES } from "../entry.ts";
 import { EVENT_LOG_FULL, EVENT_QUORUM_LOST, EVENT_USED_UP } from "../events.ts";
 import { NOT_LEADER, OUTCOME_UNKNOWN } from "../reasons.ts";
+import { hasRoomForTerm, isAdoptionRefused, lacksNoOp, makeRoomForTerm } from "./adoption.ts";
 import { COUNTER_RESENDS } from "./data/counters.ts";
 import { ASKS_HEARTBEAT, INDEX_MAX, TERM_MAX } from "./data/messages.ts";
 import { NO_PEER } from "./data/peer-slots.ts";
@@ -63,6 +63,7 @@ export function heartbeat(node: RaftState): void {
 	}
 	lookAfterMembers(node);
 	if (node.change.isResigning) resign(node);
+	else if (lacksNoOp(node)) makeRoomForTerm(node);
 	else lookAfterLeadership(node);
 }
 
@@ -134,7 +135,7 @@ export function checkQuorum(node: RaftState): void {
 	const above = node.quorumRound - 1;
 	const answered = quorumValue(rounds, node.voters, above) > above;
 	// Rounds are u32, and busy readers open thousands of them a second. The next term starts from 1 again.
-	if (answered && node.round < ROUND_LAST) {
+	if (answered && node.round < ROUND_LAST && !isAdoptionRefused(node)) {
 		// No round is opened while a TimeoutNow is in force (rules/transfer.ts).
 		if (node.transfer.sequence === 0) node.round++;
 		watchQuorum(node);
@@ -155,15 +156,13 @@ export function probeLeader(node: RaftState): void {
 }
 
 /**
- * True if the first entry of a new term would fit. Without it the node could not lead (roles.ts), so it starts no
- * election and disturbs no other node.
+ * True if the no-op of a new term would not fit, but a snapshot of the committed entries is about to free room. The node
+ * waits for that, because it is cheaper than an adoption.
  */
-function hasRoomToLead(node: RaftState): boolean {
-	const { log, snapshot, storageBytes } = node;
-	if (storageBytes >= ENTRY_HEADER_BYTES && log.terms.takesTerm(snapshot.index)) return true;
-	// Mark: a node has no room to lead
-	node.trace.event(EVENT_LOG_FULL, log.lastIndex, 1, node.self);
-	return false;
+function awaitsRoom(node: RaftState): boolean {
+	if (hasRoomForTerm(node) || node.commitIndex === node.snapshot.index) return false;
+	node.trace.event(EVENT_LOG_FULL, node.log.lastIndex, 1, node.self);
+	return true;
 }
 
 /**
@@ -175,7 +174,7 @@ export function onElectionTimeout(node: RaftState): void {
 	answerTransfer(node, OUTCOME_UNKNOWN);
 	const isUsedUp = node.term >= TERM_MAX || node.log.lastIndex >= INDEX_MAX;
 	if (isUsedUp) node.trace.event(EVENT_USED_UP, node.term, node.log.lastIndex, 0);
-	if (isUsedUp || !mayCampaign(node) || !hasRoomToLead(node) || !mayStand(node)) {
+	if (isUsedUp || !mayCampaign(node) || awaitsRoom(node) || !mayStand(node)) {
 		// A node that may not campaign asks the leader again: the leader is dead, or it quiesced and missed our wake-up.
 		abandonFollowerReads(node, NOT_LEADER);
 		// Nobody answers a node that is no longer a member.

@@ -150,10 +150,19 @@ export class Survivor {
 			? this.journal.termAt(this.journal.lastIndex)
 			: this.journal.snapshotTerm;
 	}
+
+	/** The log's rank in an election (core/raft/adoption.ts). Pass it to `holdsMore`. */
+	get rank(): Position {
+		const { adoptedTerm } = this.journal.hardState;
+		return adoptedTerm > this.lastTerm ? { lastIndex: 0, lastTerm: adoptedTerm } : this;
+	}
 }
 
 /** The end of a log. */
-export type Position = Pick<Survivor, "lastIndex" | "lastTerm">;
+export interface Position {
+	readonly lastIndex: number;
+	readonly lastTerm: number;
+}
 
 /** @returns true if the first log is more up to date: by its last term, then by its last index (Raft §5.4.1) */
 export function holdsMore(one: Position, other: Position): boolean {

@@ -35,6 +35,8 @@ export class Leadership {
 	private readonly led: Led[] = [];
 	/** By term: the durable vote of each incarnation. */
 	private readonly votes = new Map<number, Map<number, number>>();
+	/** Each term that an incarnation has adopted durably. */
+	private readonly adoptions = new Set<string>();
 
 	constructor(world: World) {
 		this.world = world;
@@ -43,6 +45,8 @@ export class Leadership {
 
 	/** Records the hard state on a node's flash. */
 	voted(journal: Journal): void {
+		const { adoptedTerm } = journal.hardState;
+		if (adoptedTerm > 0) this.adoptions.add(`${adoptedTerm}/${identity(journal.id, journal.incarnation)}`);
 		if (journal.votedFor === 0) return;
 		let votes = this.votes.get(journal.term);
 		if (votes === undefined) {
@@ -75,9 +79,8 @@ export class Leadership {
 		const isNew = led.term !== raft.term;
 		if (isNew) led.match.clear();
 		this.checkPeers(node, led, raft);
-		// Raft §5.4.2: a leader commits only entries of its own term by counting (pitfall 19).
 		if (!isNew && raft.commitIndex > led.commitIndex && raft.log.termAt(raft.commitIndex) !== raft.term)
-			throw new Error(`node ${node.id} commits ${raft.commitIndex} of an earlier term by counting`);
+			this.checkAdopted(node, raft);
 		if (led.deadlineMs !== raft.quorumDeadlineMs) {
 			// A quiescent leader does not check its quorum (core/raft/rules/quiescence.ts), nor one that hands over.
 			const isWatched = led.deadlineMs < Infinity && raft.quorumDeadlineMs < Infinity && !led.isHandingOver;
@@ -88,6 +91,13 @@ export class Leadership {
 		led.isHandingOver = raft.transfer.target !== NOBODY;
 		led.term = raft.term;
 		led.commitIndex = raft.commitIndex;
+	}
+
+	/** A leader commits an entry of an earlier term only as the end of a log that a majority has adopted (pitfall 19). */
+	private checkAdopted(node: SimulatedNode, { commitIndex, configuration, term, termStartIndex }: Raft): void {
+		const hasAdopted = (id: number, incarnation: number) => this.adoptions.has(`${term}/${identity(id, incarnation)}`);
+		if (commitIndex !== termStartIndex - 1 || !isMajority(configuration, hasAdopted))
+			throw new Error(`node ${node.id} commits ${commitIndex} of an earlier term by counting`);
 	}
 
 	/** A leader that begins another window has heard from a majority in the last one (pitfall 14). */

@@ -23,6 +23,8 @@ export interface Bounds {
 	readonly heartbeats: number;
 	/** True if a follower's probe may take the place of such a timer. */
 	readonly probes?: boolean;
+	/** Rows of each node's table of terms, which no snapshot frees here. The empty log takes one. Default: enough. */
+	readonly termRuns?: number;
 	/** Times that a leader is asked to hand over leadership, to any other node. */
 	readonly transfers: number;
 	/** Times that a leader is asked to change to one of the setting's configurations. */
@@ -89,6 +91,7 @@ export const SCOPES: readonly Scope[] = Object.freeze([
 	{ name: "transfers", bounds: { ...LEAST, timeouts: 1, entries: 1, transfers: 1 } },
 	{ name: "aborts", bounds: { ...LEAST, timeouts: 1, heartbeats: 1, transfers: 1, messages: 1 } },
 	{ name: "probes", bounds: { ...LEAST, terms: 1, timeouts: 1, heartbeats: 1, probes: true, entries: 1 } },
+	{ name: "adoption", bounds: { ...LEAST, nodes: 2, termRuns: 2, heartbeats: 3, crashes: 1, messages: 1 } },
 	changing("member-add", { members: "vvl", changes: ["vvv"] }),
 	changing("member-remove", { members: "vvv", changes: ["vv-"] }),
 	changing("member-resign", { members: "vvv", changes: ["-vv"] }),

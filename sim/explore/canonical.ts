@@ -168,6 +168,7 @@ function persistence(raft: Raft): void {
 	write.firstIndex = 0;
 	write.lastIndex = 0;
 	write.lastTerm = 0;
+	write.adoptedTerm = 0;
 }
 
 /** @returns the first and the last entry that an APPEND_REQUEST in the outbox carries */

@@ -87,13 +87,15 @@ function agree(a: readonly number[], b: readonly number[], length: number): bool
 }
 
 /**
- * A leader commits only entries that a quorum has on disk, and only entries of its own term (Raft §5.4.2).
+ * A leader commits only entries that a quorum has on disk. The last one is of its own term (Raft §5.4.2), or a quorum
+ * has adopted its log.
  * @param before the state before the step: the leader counted by its configuration, and may then have appended another
  */
 export function checkCommit(before: NodeState, leader: NodeState, nodes: readonly NodeState[]): void {
 	const index = leader.commitIndex;
 	const name = `node ${leader.slot + 1}`;
-	if (termOf(leader.log[index - 1]) !== leader.term)
+	const hasAdopted = (slot: number) => nodes[slot].diskAdoptedTerm >= leader.term;
+	if (termOf(leader.log[index - 1]) !== leader.term && !isQuorumOf(before.members, nodes.length, hasAdopted))
 		throw new Violation(`commit: ${name} commits ${index} of an earlier term, by counting`);
 	const holds = (slot: number) => nodes[slot].disk.length >= index && agree(nodes[slot].disk, leader.log, index);
 	if (isQuorumOf(before.members, nodes.length, holds)) return;

@@ -88,7 +88,7 @@ export class Model {
 		const { bounds, datagrams, nodes, orders } = this;
 		const members = membersOfText(bounds.setting?.members ?? "v".repeat(nodes));
 		const targets = bounds.setting?.changes.map(membersOfText) ?? [];
-		return new Node(members, targets, nodes, orders.length, datagrams, bounds.transfers > 0);
+		return new Node(members, targets, nodes, orders.length, datagrams, bounds.transfers > 0, bounds.termRuns);
 	}
 
 	/** The first row: all nodes are blank and no message was sent, or as the setting has it. */

@@ -63,6 +63,7 @@ export interface NodeState {
 	readonly disk: readonly number[];
 	readonly diskTerm: number;
 	readonly diskVote: number;
+	readonly diskAdoptedTerm: number;
 	/** Number of what is in `log`. */
 	readonly logNumber: number;
 	readonly isWriting: boolean;
@@ -114,6 +115,7 @@ export class Node implements Driver {
 	raft: Raft;
 	term = 0;
 	votedFor = NOBODY;
+	private adoptedTerm = 0;
 	entries: number[] = [];
 	/** Entries of the write in flight. */
 	private written: number[] = [];
@@ -151,6 +153,7 @@ export class Node implements Driver {
 		renamings: number,
 		datagrams: Datagrams,
 		knowsOrders: boolean,
+		termRuns = PROFILE_S.termRuns,
 	) {
 		this.formatted = members;
 		this.targets = targets;
@@ -168,6 +171,7 @@ export class Node implements Driver {
 			logEntries: 64,
 			proposals: 15,
 			reads: 15,
+			termRuns,
 		});
 		this.configuration = new Configuration(nodes);
 		fillConfiguration(this.configuration, members);
@@ -180,6 +184,7 @@ export class Node implements Driver {
 		this.slot = slot;
 		this.term = 0;
 		this.votedFor = NOBODY;
+		this.adoptedTerm = 0;
 		this.entries = [];
 		this.restart(0);
 		canonicalize(this.raft, this.knowsOrders);
@@ -239,6 +244,7 @@ export class Node implements Driver {
 		if (hardState && write.hardState) {
 			this.term = write.term;
 			this.votedFor = write.votedFor;
+			this.adoptedTerm = write.adoptedTerm;
 		}
 		if (!entries || this.written.length === 0) return;
 		// New entries replace old ones. Truncated entries without a replacement stay, and a restart finds them.
@@ -263,7 +269,7 @@ export class Node implements Driver {
 		recoverSnapshot(this.raft, 0, 0, 0, 0);
 		recoverLog(this.raft, 0, 0);
 		for (let index = 1; index <= this.entries.length; index++) this.recover(index, this.entries[index - 1]);
-		recoverHardState(this.raft, this.term, this.votedFor);
+		recoverHardState(this.raft, this.term, this.votedFor, this.adoptedTerm);
 		this.raft.start(0);
 	}
 
@@ -345,6 +351,7 @@ export class Node implements Driver {
 		this.slot = values[at++];
 		this.term = values[at++];
 		this.votedFor = values[at++];
+		this.adoptedTerm = values[at++];
 		const entries = values[at++];
 		this.entries = values.slice(at, at + entries);
 		at += entries;
@@ -354,7 +361,7 @@ export class Node implements Driver {
 	}
 
 	private keep(): number {
-		const values = [this.slot, this.term, this.votedFor, this.entries.length, ...this.entries];
+		const values = [this.slot, this.term, this.votedFor, this.adoptedTerm, this.entries.length, ...this.entries];
 		values.push(this.written.length, ...this.written);
 		this.fields.save(values);
 		const key = values.join();
@@ -391,6 +398,7 @@ export class Node implements Driver {
 			disk: this.entries.slice(),
 			diskTerm: this.term,
 			diskVote: this.votedFor,
+			diskAdoptedTerm: this.adoptedTerm,
 			logNumber: this.logs.find(logKey) ?? this.logs.add(logKey, log),
 			isWriting,
 			isTransferring: raft.transfer.target !== NOBODY,

@@ -32,6 +32,7 @@ export function renamePlaces(raft: Raft, order: readonly number[]): void {
 	transfer.target = renamed(transfer.target, order);
 	progress.awaited = renamed(progress.awaited, order);
 	raft.votes = movedBits(raft.votes, order);
+	raft.adopters = movedBits(raft.adopters, order);
 	progress.catchUp.away = movedBits(progress.catchUp.away, order);
 	for (let ringSlot = 0; ringSlot < outbox.count; ringSlot++)
 		outbox.receiver[ringSlot] = order[outbox.receiver[ringSlot]];

@@ -33,6 +33,8 @@ const NEEDED_PERMILLE = 950;
 /** Longest time without power for a node that waits until the log has moved on, and how often it checks. */
 const MISSED_MS_MAX = 15_000;
 const MISSED_LOOK_MS = 250;
+/** Faults that do not strike at the random moments of the others. */
+const OWN_MOMENTS: readonly FaultName[] = Object.freeze(["cut in recovery", "lost answers", "steady delay"]);
 
 /** The part of the clients that the nemesis uses. */
 export interface Clients {
@@ -61,7 +63,7 @@ export class Nemesis {
 	private readonly links: LinkStrikes;
 	private readonly clocks: ClockStrikes;
 	readonly oddBoards: OddBoards;
-	readonly supply: WeakSupply;
+	private readonly supply: WeakSupply;
 	readonly drains: DrainStrikes;
 	asksForMembers: () => void = () => undefined;
 
@@ -72,7 +74,7 @@ export class Nemesis {
 		this.options = options;
 		this.clients = clients;
 		for (const fault of options.faults)
-			if (fault !== "cut in recovery" && fault !== "lost answers" && !isMessageFault(fault)) this.points.push(fault);
+			if (!OWN_MOMENTS.includes(fault) && !isMessageFault(fault)) this.points.push(fault);
 		// Erases are rare, so faults that interrupt them must wait in ambush. Most records may not rot, and an image must be old.
 		for (const fault of options.faults)
 			if (cutsErase(fault) || fault === "rot" || fault === "restored image") this.points.push(fault, fault);

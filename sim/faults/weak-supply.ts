@@ -18,13 +18,6 @@ const POWERED_MS = 3000;
 const HEAD_START_MS = 2400;
 
 export class WeakSupply {
-	/**
-	 * The time that the next leader may need beyond the usual limits. A boot is only promised to commit if it lasts twice
-	 * as long as the boots that could not, and a jump of its clock can make a boot last for a minute. Otherwise it is 0.
-	 */
-	graceMs = 0;
-	/** By node id: what its clock showed when this supply last started it. */
-	private readonly bootsMs: number[] = [];
 	private readonly world: World;
 	private readonly struck: (node: SimulatedNode) => void;
 	/** Number of power failures that are still to come. */
@@ -55,13 +48,7 @@ export class WeakSupply {
 	/** Call this after each turn. */
 	turned(node: SimulatedNode): void {
 		const raft = node.replica?.member?.raft;
-		if (raft?.role !== LEADER) return;
-		if (raft.commitIndex >= raft.termStartIndex) this.graceMs = 0;
-		else if (this.left > 0) {
-			const jumpedMs = raft.nowMs - (this.bootsMs[node.id] ?? Infinity) - HEAD_START_MS - POWERED_MS;
-			this.graceMs = Math.max(this.graceMs, 2 * jumpedMs);
-			this.failLater(0);
-		}
+		if (this.left > 0 && raft?.role === LEADER && raft.commitIndex < raft.termStartIndex) this.failLater(0);
 	}
 
 	private failLater(delayMs: number): void {
@@ -75,7 +62,6 @@ export class WeakSupply {
 		const { nodes, random } = this.world;
 		this.left--;
 		this.boots++;
-		this.bootsMs.length = 0;
 		for (const node of nodes) {
 			if (node.replica === null || node.isWiped) continue;
 			this.struck(node);
@@ -92,7 +78,6 @@ export class WeakSupply {
 		for (const node of nodes) {
 			if (node.replica !== null) continue;
 			this.world.boot(node);
-			this.bootsMs[node.id] = node.clock.milliseconds();
 			node.clock.jump(random.between(1000, HEAD_START_MS));
 		}
 		if (this.left > 0) this.failLater(POWERED_MS);

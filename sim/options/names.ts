@@ -73,6 +73,8 @@ export const SPECIAL_FAULTS = Object.freeze([
 	"stuck sector",
 	// A client is cut off for a while after it has sent a write, and other clients compete for its session.
 	"lost answers",
+	// After the other faults, all datagrams between members are late for minutes, so that no leader lasts.
+	"steady delay",
 ] as const);
 
 /** Differences between a board and the others that last until someone formats it again. */

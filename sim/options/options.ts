@@ -107,6 +107,8 @@ const EDGES = [0x80000000, 0x100000000];
 const LOW_LEVELS = [FIRST_LEVEL, MOVING_SLOTS_LEVEL, OPENINGS_LEVEL, OPERATIONS_LEVEL];
 const AGED_PERMILLE = 150;
 const CROWDED_PERMILLE = 70;
+const DELAYED_PERMILLE = 40;
+const FEW_TERMS_PERMILLE = 100;
 /** The time that the past of an aged run may take. */
 const PAST_MS = 1_000_000;
 
@@ -116,11 +118,13 @@ export function drawOptions(seed: number, overrides: Overrides = {}): Options {
 	const random = new Random(seed ^ 0x5bd1e995);
 	const nodes = random.chance(700) ? random.between(3, 5) : random.between(1, NODES_MAX);
 	const crowd = drawCrowd(seed, overrides);
-	const limits = { ...drawLimits(random), ...crowd?.limits };
+	const limits = { ...drawLimits(random), ...crowd?.limits, ...drawFewTerms(seed) };
 	// Small sectors are reused sooner.
 	const sectorBytes = random.chance(500) ? 1024 : 4096;
 	const faults = drawFaults(random, overrides);
 	if (crowd !== null && overrides.only === undefined) faults.push("lost answers");
+	if (overrides.only === undefined && faults.length > 0 && new Random(seed ^ 0x71374491).chance(DELAYED_PERMILLE))
+		faults.push("steady delay");
 	const network = drawNetwork(random, faults);
 	const clockSpreadPermille = random.chance(500) ? random.below(40) : 0;
 	const drawn = {
@@ -171,6 +175,8 @@ export function drawOptions(seed: number, overrides: Overrides = {}): Options {
 			if (name === "flipped bit" && overrides.engines) return false;
 			if (name === "change among the dead") return changesMembers;
 			if (FORGETTING_FAULTS.includes(name)) return isSteady;
+			// The clocks jump by days before the spell, which would end leases early.
+			if (name === "steady delay") return voters > 1 && mayJump(services, {}, "clock jump");
 			return mayJump(services, overrides, name) && !((changesMembers || witnesses > 0) && name === "wiped flash");
 		}),
 		network,
@@ -205,6 +211,12 @@ function drawCrowd(seed: number, { only, without }: Overrides) {
 			durationMs: 24_000,
 		},
 	};
+}
+
+/** With so small a table of terms, leaders often have to commit by adoption, in the midst of the other faults. */
+function drawFewTerms(seed: number): Partial<Limits> {
+	const random = new Random(seed ^ 0x3956c25b);
+	return random.chance(FEW_TERMS_PERMILLE) ? { termRuns: random.between(2, 3) } : {};
 }
 
 /** @param keepers voters that keep a state */

@@ -2,6 +2,7 @@
  * A run of the simulator has four parts:
  *
  *   faults    clients make calls while the seed's faults happen
+ *             in some runs, a long spell of steady delay follows
  *   quorum    a random majority is repaired and must make progress; all other nodes stay dead
  *   heal      all nodes return, answer every call, agree, and reach the base level
  *   judgement the clients' history must be linearizable
@@ -21,6 +22,7 @@ import { Attacker, type SealedOptions } from "../faults/attacker.ts";
 import type { Matrix } from "../faults/matrix.ts";
 import { answerWithoutFlips } from "../faults/memory-strikes.ts";
 import { Nemesis } from "../faults/nemesis.ts";
+import { delaySteadily } from "../faults/steady-delay.ts";
 import type { History } from "../history/history.ts";
 import { age, wear } from "../options/aged.ts";
 import type { MessageFault } from "../options/links.ts";
@@ -165,7 +167,10 @@ export class Run implements Watcher {
 		this.awaitReturns();
 		awaitRightStates(this.world, this.workload, this.nemesis, this.options);
 		if (this.administrator !== null) this.settleMembers(this.administrator);
-		this.quorum();
+		// After a steady delay, there is no leader to ask for it.
+		const configuration = this.administrator === null ? undefined : this.configuration();
+		if (this.options.faults.includes("steady delay")) this.delay();
+		this.quorum(configuration);
 		this.heal();
 		this.awaitRaise();
 		if (tryPlacement(this.world, this.options, this.attacker)) this.attendance.services.placementTrials++;
@@ -192,11 +197,20 @@ export class Run implements Watcher {
 		return ANSWER_TIMEOUTS * (this.administrator === null ? 1 : this.world.nodes.length);
 	}
 
-	/** Leaves only a random majority; all other nodes stay dead. */
-	private quorum(): void {
+	private delay(): void {
+		this.gather();
+		this.nemesis.matrix.count("steady delay");
+		this.trace.say(this.world.nowMs, 0, "a steady delay begins");
+		delaySteadily(this.world);
+	}
+
+	/**
+	 * Leaves only a random majority; all other nodes stay dead.
+	 * @param configuration undefined if the members never change
+	 */
+	private quorum(configuration: Configuration | undefined): void {
 		const { nodes } = this.world;
 		this.world.calm();
-		const configuration = this.administrator === null ? undefined : this.configuration();
 		const isVoter = (node: SimulatedNode) => configuration === undefined || hasVoter(configuration, node);
 		const mayServe = (node: SimulatedNode) => !node.isWiped && node.oddity === "" && isVoter(node);
 		const order = this.world.random.shuffle(nodes.filter(mayServe));
@@ -254,7 +268,7 @@ export class Run implements Watcher {
 
 	/** @returns the time by which something is due that may take so many longest election timeouts from now */
 	private limitMs(timeouts: number): number {
-		return this.world.nowMs + timeouts * this.timeoutMs + this.nemesis.supply.graceMs;
+		return this.world.nowMs + timeouts * this.timeoutMs;
 	}
 
 	/** @param timeouts time limit, in longest election timeouts */

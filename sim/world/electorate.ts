@@ -41,7 +41,7 @@ export function isAsComplete(one: SimulatedNode, other: SimulatedNode): boolean 
 	const journal = one.replica?.member?.journal;
 	const than = other.replica?.member?.raft.log;
 	if (journal === undefined || than === undefined) return false;
-	return than.isUpToDate(journal.lastIndex, journal.lastTerm);
+	return than.isUpToDate(journal.lastIndex, journal.lastTerm) || than.isUpToDate(0, journal.hardState.adoptedTerm);
 }
 
 /** @returns true if this board's current incarnation is a member */

@@ -19,8 +19,12 @@ describe("runs of the simulator", () => {
 		assert.doesNotThrow(() => simulate(drawOptions(856_357_440, { hints: true })));
 	});
 
-	it("give a leader twice the uptime of the boots that could not commit, also if their clocks have jumped", () => {
+	it("elect a leader in the usual time after boots that could not commit, and after a long spell of steady delay", () => {
 		assert.doesNotThrow(() => simulate(drawOptions(296_794_212, { engines: true })));
+		const spell = { only: ["steady delay"], nodes: 3, durationMs: 1000 } as const;
+		const runs = seedsUpTo(8).map((seed) => drawOptions(seed, spell));
+		const filled = runs.filter((options) => simulate(options).terms > options.limits.termRuns + 10);
+		assert.ok(filled.length >= 2, `${filled.length} spells had more leaders than the table has rows`);
 	});
 
 	it("leave writes in doubt while sessions are scarce, if answers are lost", () => {

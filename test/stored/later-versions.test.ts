@@ -54,7 +54,7 @@ const LATER: { readonly [words: string]: (image: Buffer) => void } = {
 	},
 	"a hard state of a later format": (image) => {
 		const place = 2 * SECTOR_BYTES + 64;
-		rewrite(image, place, 60, 4, 5, journalOf(image).seed ^ place);
+		rewrite(image, place, 60, 4, 6, journalOf(image).seed ^ place);
 	},
 	// The tables are unreadable too, as those of another version would be.
 	"LSM tables of version 2": (image) => {

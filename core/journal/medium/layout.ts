@@ -24,6 +24,8 @@ export const PROGRAM_UNIT = 16;
 export const FORMAT_VERSION = 3;
 /** The version in the hard state once a snapshot slot has moved. Builds that cannot find moved slots refuse it. */
 export const FORMAT_MOVED = 4;
+/** The version in the hard state while it has an adopted term. Builds that would forget that term refuse it. */
+export const FORMAT_ADOPTED = 5;
 /** Version of the LSM tree's format: tables, filter hash and manifest. It is stored in each snapshot's header. */
 export const TABLE_VERSION = 1;
 

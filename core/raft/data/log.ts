@@ -57,6 +57,8 @@ export class Log {
 	private readonly reserveEntries: number;
 	/** True at a witness. Any other log refuses entries without their payload, because the node could not apply them. */
 	private readonly takesWithheld: boolean;
+	/** Hard state: the latest term whose leader's log this node has adopted (adoption.ts); 0 for none. */
+	adoptedTerm = 0;
 
 	/**
 	 * Allocates an empty log.
@@ -337,9 +339,19 @@ export class Log {
 		return this.terms.lastAtMost(Math.min(index, this.lastIndex), term);
 	}
 
-	/** @returns true if a log that ends with this index and term is at least as up to date as this one (Raft §5.4.1) */
+	/** The term by which elections rank this log: that of its last entry, or the adopted term if that is later. */
+	get rankTerm(): number {
+		return Math.max(this.lastTerm, this.adoptedTerm);
+	}
+
+	/** The index by which elections rank logs of the same `rankTerm`. */
+	get rankIndex(): number {
+		return this.adoptedTerm > this.lastTerm ? 0 : this.lastIndex;
+	}
+
+	/** @returns true if a log of this rank is at least as up to date as this one (Raft §5.4.1) */
 	isUpToDate(lastIndex: number, lastTerm: number): boolean {
-		return lastTerm > this.lastTerm || (lastTerm === this.lastTerm && lastIndex >= this.lastIndex);
+		return lastTerm > this.rankTerm || (lastTerm === this.rankTerm && lastIndex >= this.rankIndex);
 	}
 
 	/**
@@ -358,16 +370,12 @@ export class Log {
 		return true;
 	}
 
-	/**
-	 * Recovery: notes the next entries up to `index`, which are in the journal and of one term.
-	 * @returns false if the table of term runs is full
-	 */
-	appendStored(index: number, term: number, snapshotIndex: number): boolean {
-		if (!this.addTerm(this.lastIndex + 1, term, snapshotIndex)) return false;
+	/** Recovery: notes the next entries up to `index`, which are in the journal and of one term. */
+	appendStored(index: number, term: number, snapshotIndex: number): void {
+		if (!this.addTerm(this.lastIndex + 1, term, snapshotIndex)) this.terms.restore(this.lastIndex + 1, term);
 		this.lastIndex = index;
 		this.lastTerm = term;
 		this.firstCached = this.lastIndex + 1;
-		return true;
 	}
 
 	/** Removes the entries from `index` on, because they contradict the leader. */
@@ -396,7 +404,7 @@ export class Log {
 	/** Notes the term of the next entry. If the table of runs is full, it drops runs that the snapshot covers. */
 	private addTerm(index: number, term: number, snapshotIndex: number): boolean {
 		const { terms } = this;
-		while (terms.count >= terms.limit && term !== this.lastTerm && terms.secondStart() <= snapshotIndex)
+		while (terms.count >= terms.capacity && term !== this.lastTerm && terms.secondStart() <= snapshotIndex)
 			this.compact(terms.secondStart());
 		if (!terms.add(index, term)) return false;
 		this.lastTerm = term;

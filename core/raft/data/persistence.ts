@@ -18,7 +18,7 @@ import type { Log } from "./log.ts";
 export class Write {
 	/** Number of the write since this node started, ascending from 1. */
 	sequence = 0;
-	/** True if the hard state has changed: `term`, or `votedFor`, which is a peer slot or NOBODY. */
+	/** True if the hard state has changed: `term`, `adoptedTerm`, or `votedFor`, which is a peer slot or NOBODY. */
 	hardState = false;
 	term = 0;
 	votedFor = NOBODY;
@@ -28,6 +28,7 @@ export class Write {
 	lastIndex = 0;
 	/** The term of the entry at `lastIndex`. */
 	lastTerm = 0;
+	adoptedTerm = 0;
 }
 
 export class Persistence {
@@ -60,6 +61,7 @@ export class Persistence {
 		write.sequence++;
 		write.term = term;
 		write.votedFor = votedFor;
+		if (write.hardState) write.adoptedTerm = log.adoptedTerm;
 		write.firstIndex = this.writtenIndex + 1;
 		write.lastIndex = log.lastIndex;
 		write.lastTerm = log.lastTerm;
@@ -107,7 +109,7 @@ export class Persistence {
 		this.writtenIndex = lastIndex;
 	}
 
-	/** The term or the vote has changed. */
+	/** The term, the vote or the adopted term has changed. */
 	hardStateChanged(): void {
 		this.hardStateSequence = this.write.sequence + 1;
 		this.isDirty = true;

@@ -24,8 +24,8 @@ export const RECORD_BYTES = 64;
 export class Proposals {
 	count = 0;
 	/**
-	 * The maximum number of waiting calls; 0 while the leader hands over leadership. No call is accepted while `count >=
-	 * limit`.
+	 * The maximum number of waiting calls; 0 while the leader hands over leadership, or lacks the no-op of its term. No call
+	 * is accepted while `count >= limit`.
 	 */
 	limit: number;
 	/** No call is accepted once the log has reached this index. It is low while a member catches up (rules/pace.ts). */
@@ -45,7 +45,7 @@ export class Proposals {
 		columns.end();
 	}
 
-	/** The leader hands over leadership and accepts no more proposals. */
+	/** The leader accepts no proposals for now. */
 	close(): void {
 		this.limit = 0;
 	}

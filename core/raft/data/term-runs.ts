@@ -8,16 +8,14 @@ import { Columns } from "../../columns.ts";
 
 export class TermRuns {
 	/** Run r covers the indices from `first[r]` to before `first[r + 1]`. The first run begins at the log's base. */
-	private readonly first: Float64Array;
-	private readonly term: Uint32Array;
+	private first: Float64Array;
+	private term: Uint32Array;
 	/** Runs in use. */
 	count = 0;
 	/** Where the last run begins. */
 	lastStart = 0;
-	/** The most runs that fit. */
+	/** No run is added while there are this many. Only `restore` goes beyond it. */
 	readonly capacity: number;
-	/** The most runs that may be in use at present. */
-	limit: number;
 
 	/**
 	 * Allocates the table.
@@ -29,7 +27,6 @@ export class TermRuns {
 		this.term = columns.uint32();
 		columns.end();
 		this.capacity = capacity;
-		this.limit = capacity;
 	}
 
 	/** Starts again with the entry at `index`, which becomes the log's base. */
@@ -48,12 +45,31 @@ export class TermRuns {
 		const last = this.term[this.count - 1];
 		assert(term >= last, "terms fall along the log");
 		if (term === last) return true;
-		if (this.count >= this.limit) return false;
+		if (this.count >= this.capacity) return false;
+		this.push(index, term);
+		return true;
+	}
+
+	/**
+	 * Adds a run to a full table, at a boot. A boot whose newest snapshot is corrupt starts from the older one, and finds
+	 * the terms that the newest one had freed. The next snapshot frees them again.
+	 */
+	restore(index: number, term: number): void {
+		const { count, first, term: terms } = this;
+		if (count === first.length) {
+			this.first = new Float64Array(count + this.capacity);
+			this.term = new Uint32Array(count + this.capacity);
+			this.first.set(first);
+			this.term.set(terms);
+		}
+		this.push(index, term);
+	}
+
+	private push(index: number, term: number): void {
 		this.first[this.count] = index;
 		this.term[this.count] = term;
 		this.count++;
 		this.lastStart = index;
-		return true;
 	}
 
 	/**
@@ -84,7 +100,7 @@ export class TermRuns {
 	 * @param snapshotIndex terms up to this index may be forgotten
 	 */
 	takesTerm(snapshotIndex: number): boolean {
-		return this.count < this.limit || this.secondStart() <= snapshotIndex;
+		return this.count < this.capacity || this.first[this.count - this.capacity + 1] <= snapshotIndex;
 	}
 
 	/**

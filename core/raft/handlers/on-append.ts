@@ -5,10 +5,12 @@
 import { assert } from "../../assert.ts";
 import { ENTRY_HEADER_BYTES } from "../../entry.ts";
 import { EVENT_LOG_FULL, EVENT_TRUNCATED } from "../../events.ts";
+import { followAdoption } from "../adoption.ts";
 import { FAR_INDEXES } from "../data/claims.ts";
 import { COUNTER_CONFLICTS, COUNTER_FULL } from "../data/counters.ts";
 import { MALFORMED } from "../data/log.ts";
 import {
+	ADOPTION_ROUND,
 	APPEND_COMMIT_INDEX,
 	APPEND_CONFLICT,
 	APPEND_FULL,
@@ -101,7 +103,7 @@ export function onAppendRequest(node: RaftState, message: Message): void {
 			refuseAppend(node, sender, round, APPEND_FULL, 0, 0);
 			return;
 		}
-	}
+	} else if (round === ADOPTION_ROUND && previousTerm < node.term) followAdoption(node, previousIndex);
 
 	// Commit up to what the leader sent, not up to our own end: our tail beyond it is unproven (pitfall 17).
 	if (commitIndex > matchIndex) {

@@ -18,6 +18,7 @@ import {
 	NO_TARGET,
 	NOT_A_VOTER,
 	NOT_LEADER,
+	NOT_READY,
 	OUTCOME_UNKNOWN,
 	TRANSFER_LOST,
 	TRANSFER_TIMEOUT,
@@ -49,6 +50,8 @@ export function transferLeadership(node: RaftState, target: number, call: number
 		node.completions.add(call, DONE, 0);
 		return DONE;
 	}
+	// A leader without its no-op first makes room for it (adoption.ts).
+	if (node.log.lastTerm < node.term) return NOT_READY;
 	// While the cluster is quiescent every peer seems to be silent, and none would be chosen.
 	wakeGroup(node);
 	const chosen = target === NOBODY ? chooseTarget(node, 0) : target;

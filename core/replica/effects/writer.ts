@@ -31,7 +31,7 @@ export class Writer {
 		const { raft } = this;
 		const { log, write } = raft;
 		if (this.isHeld || !raft.takeWrite()) return false;
-		if (write.hardState) this.writeHardState(write.term, write.votedFor);
+		if (write.hardState) this.writeHardState(write.term, write.votedFor, write.adoptedTerm);
 		const first = write.firstIndex;
 		const last = write.lastIndex;
 		if (first <= last) {
@@ -44,10 +44,10 @@ export class Writer {
 		return true;
 	}
 
-	private writeHardState(term: number, votedFor: number): void {
+	private writeHardState(term: number, votedFor: number, adoptedTerm: number): void {
 		const { slots } = this.raft;
-		if (votedFor === NOBODY) this.journal.writeHardState(term, 0, 0);
-		else this.journal.writeHardState(term, slots.ids[votedFor], slots.incarnations[votedFor]);
+		if (votedFor === NOBODY) this.journal.writeHardState(term, 0, 0, adoptedTerm);
+		else this.journal.writeHardState(term, slots.ids[votedFor], slots.incarnations[votedFor], adoptedTerm);
 	}
 
 	/**

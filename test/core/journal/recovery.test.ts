@@ -8,7 +8,7 @@ import { entryTerm } from "../../../core/entry.ts";
 import { format } from "../../../core/journal/boot/format.ts";
 import { identitySeed } from "../../../core/journal/identity.ts";
 import type { Journal } from "../../../core/journal/journal.ts";
-import { FORMAT_MOVED, planLayout } from "../../../core/journal/medium/layout.ts";
+import { FORMAT_ADOPTED, planLayout } from "../../../core/journal/medium/layout.ts";
 import { sectorSeed } from "../../../core/journal/medium/sector.ts";
 import { recordsOf } from "../../../sim/faults/rot-strikes.ts";
 import { MemoryFlash } from "../../../sim/flash/memory-flash.ts";
@@ -259,7 +259,7 @@ describe("journal's recovery", () => {
 
 		const hardState = flash.copy();
 		const slot = HARD_STATE_A + 64;
-		hardState.bytes[slot + 4] = FORMAT_MOVED + 1;
+		hardState.bytes[slot + 4] = FORMAT_ADOPTED + 1;
 		seal(hardState, slot, 60, (SEED ^ slot) >>> 0);
 		assert.equal(statusOf(hardState), "UNKNOWN_FORMAT");
 

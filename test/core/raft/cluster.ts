@@ -148,7 +148,7 @@ export class Cluster {
 			const isBehind = raft.log.lastIndex > snapshot.index && entryType(bytes, 0) === ENTRY_CONFIGURATION;
 			if (isBehind) recoverConfiguration(raft, bytes, ENTRY_HEADER_BYTES, entryLength(bytes, 0));
 		}
-		recoverHardState(raft, member.term, this.placeOf(member, member.votedFor));
+		recoverHardState(raft, member.term, this.placeOf(member, member.votedFor), member.adoptedTerm);
 		raft.start(this.timeOf(member));
 		member.state = stateOf(member);
 		member.running = true;
@@ -266,6 +266,7 @@ export class Cluster {
 			return raft.appliedIndex > before;
 		};
 		this.complete(member);
+		raft.endAdoption();
 		moveEffects(raft, {
 			sender: { send },
 			writer: { write: () => this.write(member) },
@@ -357,7 +358,7 @@ export class Cluster {
 		}
 		const { sequence, firstIndex, lastIndex, lastTerm } = write;
 		const hardState = write.hardState
-			? { term: write.term, votedFor: this.numberOf(member, write.votedFor) }
+			? { term: write.term, votedFor: this.numberOf(member, write.votedFor), adoptedTerm: write.adoptedTerm }
 			: undefined;
 		member.underWay = { sequence, hardState, firstIndex, entries, lastIndex, lastTerm };
 		return this.complete(member);

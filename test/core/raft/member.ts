@@ -35,7 +35,7 @@ export interface Snapshot {
 
 export interface StoredWrite {
 	sequence: number;
-	hardState: { term: number; votedFor: number } | undefined;
+	hardState: { term: number; votedFor: number; adoptedTerm: number } | undefined;
 	firstIndex: number;
 	entries: Entry[];
 	lastIndex: number;
@@ -71,6 +71,7 @@ export class Member {
 	/** The disk. */
 	term = 0;
 	votedFor = -1;
+	adoptedTerm = 0;
 	baseIndex = 0;
 	baseTerm = 0;
 	entries: Entry[] = [];
@@ -119,6 +120,7 @@ export class Member {
 		if (write.hardState !== undefined) {
 			this.term = write.hardState.term;
 			this.votedFor = write.hardState.votedFor;
+			this.adoptedTerm = write.hardState.adoptedTerm;
 		}
 		// New entries replace old ones. Old entries that were truncated but not replaced stay, and a restart finds
 		// them.

@@ -193,24 +193,6 @@ describe("raft", () => {
 		assert.ok(!isSendingSnapshot(one.raft));
 	});
 
-	it("does not lead without room for the first entry of its term", () => {
-		const world = new World(3, { termRuns: 16 });
-		const member = world.member(1);
-		// Fifteen leaders came and went, and none of them committed an entry.
-		for (let term = 1; term <= 15; term++) {
-			const bytes = Uint8Array.from([0, 0, 0, 0, term, 0, 0, 0]);
-			member.entries.push({ term, bytes });
-		}
-		member.term = 15;
-		world.cluster.start(member);
-		world.cluster.nowMs += 2400;
-		world.cluster.tick(member);
-		world.settle();
-		assert.equal(member.raft.role, FOLLOWER);
-		assert.equal(member.raft.log.lastIndex, 15);
-		assert.equal(member.raft.term, 15, "the member does not disturb the others");
-	});
-
 	it("merges the responses of a turn, and sends them after the write", () => {
 		const world = new World(3);
 		world.elect(1);

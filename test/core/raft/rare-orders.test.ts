@@ -6,7 +6,7 @@ import assert from "node:assert/strict";
 import { NOBODY, ROLE_LEARNER, ROLE_WITNESS } from "../../../core/configuration.ts";
 import { COUNTER_NONSENSE } from "../../../core/raft/data/counters.ts";
 import { APPEND_REQUEST, LEVELS, TIMEOUT_NOW } from "../../../core/raft/data/messages.ts";
-import { FOLLOWER } from "../../../core/raft/data/role.ts";
+import { FOLLOWER, LEADER } from "../../../core/raft/data/role.ts";
 import { firstDrainOrder, followDrainOrder, nextDrainOrder } from "../../../core/raft/hand-over.ts";
 import { owesHandOver, priorityDelayOf } from "../../../core/raft/rules/successors.ts";
 import { transferLeadership } from "../../../core/raft/rules/transfer.ts";
@@ -80,7 +80,7 @@ describe("a quiesced follower that is told to drain", () => {
 });
 
 describe("a candidate that wins an election", () => {
-	it("does not lead without room for the first entry of its term, because it could commit nothing", () => {
+	it("appends the first entry of its term only once its flash has room for it", () => {
 		const world = new World(3);
 		const { cluster } = world;
 		const member = world.member(1);
@@ -89,7 +89,10 @@ describe("a candidate that wins an election", () => {
 		// It had room when it asked for votes.
 		member.raft.storageBytes = 0;
 		world.settle();
-		assert.deepEqual([member.raft.role, member.raft.term, member.raft.log.lastIndex], [FOLLOWER, 1, 0]);
+		assert.deepEqual([member.raft.role, member.raft.term, member.raft.log.lastIndex], [LEADER, 1, 0]);
+		member.raft.setStorageBytes(4096);
+		world.heartbeat(1);
+		assert.equal(member.raft.commitIndex, 1);
 	});
 });
 

@@ -69,7 +69,6 @@ describe("the smaller parts of core/raft", () => {
 		assert.equal(log.lastTerm, 3);
 		assert.equal(log.append(messageOf([entry(4)]), 4, 0, 0), 0);
 		assert.equal(log.appendNoOp(ENTRY_NO_OP, 4, 0, 0), false);
-		assert.equal(log.appendStored(log.lastIndex + 1, 4, 0), false);
 		assert.equal(log.lastIndex, 4);
 	});
 });

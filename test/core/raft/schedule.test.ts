@@ -63,4 +63,24 @@ describe("random schedules", () => {
 		console.log(`      ${sum}`);
 		assert.ok(done > seeds * 10 && changes > seeds * 3 && joints > seeds, `too little happened: ${sum}`);
 	});
+
+	it(`keep them with a table of two or three terms, so that leaders commit by adoption, ${seeds / 2} seeds`, () => {
+		let adopted = 0;
+		for (let seed = first; seed < first + seeds / 2; seed++) {
+			try {
+				const schedule = new Schedule(seed, DRIFT_PER_MILLE, seed % 7 < 3, seed % 11 < 8 ? 2 : 3);
+				const terms = new Set<number>();
+				for (let i = 0; i < 3000; i++) {
+					schedule.step();
+					for (const { adoptedTerm } of schedule.cluster.members) if (adoptedTerm > 0) terms.add(adoptedTerm);
+				}
+				schedule.finish();
+				adopted += terms.size;
+			} catch (error) {
+				throw new Error(`seed ${seed}`, { cause: error });
+			}
+		}
+		console.log(`      ${adopted} terms were adopted`);
+		assert.ok(adopted > seeds / 10, `only ${adopted} terms were adopted`);
+	});
 });

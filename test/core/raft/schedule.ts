@@ -55,7 +55,7 @@ export class Schedule {
 	joints = 0;
 
 	/** @param driftPerMille the largest error of a clock, fast or slow */
-	constructor(seed: number, driftPerMille: number, hasChanges: boolean) {
+	constructor(seed: number, driftPerMille: number, hasChanges: boolean, termRuns = 64) {
 		this.hasChanges = hasChanges;
 		this.dice = new Dice(seed);
 		this.isStormy = seed % 2 === 0;
@@ -66,7 +66,7 @@ export class Schedule {
 			logEntries: 24 + this.dice.below(30),
 			logReserveBytes: 64,
 			logReserveEntries: 8,
-			termRuns: 64,
+			termRuns,
 			appendsInFlight: 1 + this.dice.below(4),
 			proposals: 12,
 			reads: 4,
@@ -276,6 +276,10 @@ export class Schedule {
 		let proposed = 0;
 		for (let i = 0; i < 4000; i++) {
 			cluster.settle(400);
+			for (const member of cluster.members) {
+				const { terms } = member.raft.log;
+				if (terms.count >= terms.capacity) cluster.takeSnapshot(member, 0);
+			}
 			const leader = this.leader();
 			if (leader !== undefined && proposed < 3 && this.propose(leader, 1e9 + i, `end${i}`) === DONE) {
 				cluster.work(leader);

@@ -74,7 +74,7 @@ export const ELECTION_MUTANTS: readonly Mutant[] = [
 		edits: [
 			{
 				in: "Log.isUpToDate",
-				find: "lastTerm > this.lastTerm || (lastTerm === this.lastTerm && lastIndex >= this.lastIndex)",
+				find: "lastTerm > this.rankTerm || (lastTerm === this.rankTerm && lastIndex >= this.rankIndex)",
 				replace: "lastIndex >= this.lastIndex",
 			},
 		],

@@ -157,10 +157,10 @@ export const OUTAGE_MUTANTS: readonly Mutant[] = [
 	},
 	{
 		id: "120",
-		name: "a boot takes the last terms of the log at once",
+		name: "a leader without room for its no-op waits for room",
 		oracle: "L",
-		why: "after dozens of boots that ended soon no leader finds room for its first entry, and no node ever leads again",
-		edits: [{ in: "allowTerms", find: "raft.nowMs - bootMs >= waitMs", replace: "true" }],
+		why: "after dozens of elections without a snapshot only a commit can free room, and no leader ever commits again",
+		edits: [{ in: "makeRoomForTerm", find: "adopt(node);", replace: "return;" }],
 	},
 	{
 		id: "120b",
@@ -171,16 +171,31 @@ export const OUTAGE_MUTANTS: readonly Mutant[] = [
 	},
 	{
 		id: "120c",
-		name: "a node campaigns although it has no room to lead",
+		name: "a node campaigns although a snapshot is about to give it room",
 		oracle: "L",
-		why: "all enter its term, and then it does not lead",
-		edits: [
-			{
-				in: "hasRoomToLead",
-				find: "storageBytes >= ENTRY_HEADER_BYTES && log.terms.takesTerm(snapshot.index)",
-				replace: "storageBytes >= 0",
-			},
-		],
+		why: "it leads without serving, while another node could serve at once",
+		edits: [{ in: "awaitsRoom", find: "node.commitIndex === node.snapshot.index", replace: "true" }],
+	},
+	{
+		id: "120f",
+		name: "a leader without room commits what a quorum holds, adopted or not",
+		oracle: "S3",
+		why: "figure 8 of the Raft paper: a node with an entry of a later term can still win",
+		edits: [{ in: "makeRoomForTerm", find: "isQuorum(node.adopters, voters)", replace: "true" }],
+	},
+	{
+		id: "120g",
+		name: "an adopted log is ranked by its length",
+		oracle: "S3",
+		why: "old entries behind the adopted log then outrank committed entries of the adopted term",
+		edits: [{ in: "requestPreVote", find: "node.log.rankIndex", replace: "node.log.lastIndex" }],
+	},
+	{
+		id: "120h",
+		name: "a node forgets its adopted term for an entry that is not committed",
+		oracle: "S3",
+		why: "a later leader may truncate that entry, and then the node's rank falls",
+		edits: [{ in: "raft/endAdoption", find: "log.termAt(appliedIndex)", replace: "log.lastTerm" }],
 	},
 	{
 		id: "120d",
