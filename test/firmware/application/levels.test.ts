@@ -103,7 +103,7 @@ describe("the level of an output", () => {
 		await boards.until(() => running() === "3,0");
 	});
 
-	it("rests from the boot without a token, and again if its pin is opened anew", async () => {
+	it("rests from the boot without a token, and once more if its pin is opened again", async () => {
 		const code = `const open = () => { const job = cluster.lead("sump", { allowManyHoldersAfterMs: 0 });
 				job.output(${PUMP}, { restMs: 10_000 }).write(1); return job; };
 			const job = open(); await sleep(3000); job.close(); open();`;
