@@ -5,7 +5,16 @@
 
 import { FIRMWARE_PHASE, PHASE_ON_TRIAL } from "../core/ports.ts";
 import { Expiry, TTL_SECONDS_MAX } from "./calls/expiry.ts";
-import { sendCommand, sendQuery } from "./calls/own-machine.ts";
+import {
+	answerOf,
+	machineCopyOf,
+	newCopy,
+	type OnState,
+	revisionOf,
+	StateWatch,
+	sendCommand,
+	sendQuery,
+} from "./calls/own-machine.ts";
 import { Presence } from "./calls/presence.ts";
 import { Commit, Deletion, EphemeralPut, Put, Read, rejecting } from "./calls/promised.ts";
 import { Draft, draftOf, type Transaction } from "./calls/transaction.ts";
@@ -88,7 +97,7 @@ export class Cluster {
 	constructor(runtime: Runtime, hasStore: boolean, isFirst = true) {
 		this.#runtime = runtime;
 		this.#hasStore = hasStore;
-		if (isFirst && hasStore && runtime.side.isMember) runtime.begin(new LastBoot(runtime));
+		if (isFirst && runtime.side.isMember) runtime.begin(hasStore ? new LastBoot(runtime) : newCopy(runtime));
 	}
 
 	/**
@@ -116,15 +125,29 @@ export class Cluster {
 	}
 
 	/**
-	 * Whether this board has a copy of the store. It is false until the board is adopted, and after each boot until the
-	 * board has caught up with a leader. It stays true if the board is cut off later.
+	 * Whether this board has a copy of the store, or of your own state machine. It is false until the board is adopted,
+	 * and after each boot until the board has caught up with a leader. It stays true if the board is cut off later.
 	 */
 	get isReady(): boolean {
-		return this.#runtime.side.local() !== undefined;
+		const runtime = this.#runtime;
+		return this.#hasStore || !runtime.side.isMember
+			? runtime.side.local() !== undefined
+			: machineCopyOf(runtime, "isReady").isReady;
 	}
 
 	/**
-	 * Waits until this board has an id and its first copy of the store, by default without a limit. A client board has no
+	 * Whether this board is the Raft leader, as far as it knows. A leader that is cut off believes so until its election
+	 * timeout, and meanwhile another board may lead. So use this to choose the board that sends a command, and never to
+	 * decide which board drives a pin.
+	 * @example
+	 * trace(cluster.isLeader, "\n"); // true
+	 */
+	get isLeader(): boolean {
+		return this.#runtime.side.isLeader === true;
+	}
+
+	/**
+	 * Waits until this board has an id and its first copy of the state, by default without a limit. A client board has no
 	 * copy, so it waits for its id and the network.
 	 * @returns the id of this board
 	 * @example
@@ -136,9 +159,11 @@ export class Cluster {
 	}
 
 	async #ready(options: CallOptions): Promise<number> {
-		this.#check("ready", true);
+		this.#check("ready", this.#hasStore);
 		checkCall(options);
-		await new Wait(this.#runtime, "ready", options).until(() => this.#runtime.isReady);
+		const runtime = this.#runtime;
+		const copy = this.#hasStore || !runtime.side.isMember ? runtime : machineCopyOf(runtime, "ready");
+		await new Wait(runtime, "ready", options).until(() => copy.isReady);
 		return this.id;
 	}
 
@@ -365,9 +390,71 @@ export class Cluster {
 	}
 
 	/**
-	 * Sends a command to your own state machine (docs/state-machine.md). It needs the option `machine`. The state machine
-	 * gets the command once. Until the update to 0.9.0 is complete, it may get it twice.
-	 * @returns the revision in the state machine's reply
+	 * Sends a command to your own state machine (docs/state-machine.md), which gets it once. It needs the option `machine`.
+	 * @returns the `answerBytes` bytes that `apply` of `defineMachine` has written, in a buffer of their own
+	 * @throws ClusterError with the reason that `apply` has returned. After OUTCOME_UNKNOWN, the state machine gets the
+	 * command once or never
+	 * @example
+	 * import Cluster from "balsa";
+	 * import { DRAW, tickets } from "./tickets"; // examples/tickets/tickets.js
+	 *
+	 * const cluster = new Cluster({ machine: tickets });
+	 * const answer = await cluster.submit(Uint8Array.of(DRAW));
+	 * trace("ticket ", new DataView(answer.buffer).getUint32(0), "\n"); // ticket 1
+	 */
+	submit(command: Data, options: CallOptions = {}): Promise<Uint8Array> {
+		return rejecting(() => {
+			this.#check("submit", false);
+			return sendCommand(this.#runtime, command, options, answerOf);
+		});
+	}
+
+	/**
+	 * This board's copy of the state of `defineMachine`, or `undefined` until the board is ready. It needs no network, and
+	 * may be behind the cluster. It never shows half of a command or of a snapshot, and never goes back to an older state.
+	 * After `await submit` it has that command, unless this board was cut off at that very moment.
+	 *
+	 * It is always the same object. Writing to it changes nothing in the cluster.
+	 * @example
+	 * import Cluster from "balsa";
+	 * import { DRAW, tickets } from "./tickets"; // examples/tickets/tickets.js
+	 *
+	 * const cluster = new Cluster({ machine: tickets });
+	 * await cluster.ready();
+	 * await cluster.submit(Uint8Array.of(DRAW));
+	 * trace(cluster.state.getUint32(0), " drawn\n"); // 1 drawn
+	 */
+	get state(): DataView | undefined {
+		this.#check("state", false);
+		return machineCopyOf(this.#runtime, "state").state;
+	}
+
+	/**
+	 * Calls a function with `state`: first when the board is ready, and then after each command that was not refused. A
+	 * board that catches up from a snapshot skips the states in between.
+	 *
+	 * With a `StateMachine` of your own, the function gets no argument, and one call may cover several commands. Read the
+	 * fields of your state machine inside the function, because they are whole then.
+	 * @returns an object whose `close()` ends the watch
+	 * @example
+	 * import Cluster from "balsa";
+	 * import { DRAW, tickets } from "./tickets"; // examples/tickets/tickets.js
+	 *
+	 * const cluster = new Cluster({ machine: tickets });
+	 * cluster.watchState((state) => {
+	 * 	trace(state.getUint32(0), " drawn\n"); // 1 drawn
+	 * });
+	 * await cluster.submit(Uint8Array.of(DRAW));
+	 */
+	watchState(onState: OnState): { close(): void } {
+		this.#check("watchState", false);
+		if (typeof onState !== "function") throw new TypeError("watchState needs a function as its argument");
+		return this.#runtime.begin(new StateWatch(this.#runtime, onState));
+	}
+
+	/**
+	 * As `submit`, but with another result. Until the update to 0.9.0 is complete, the state machine may get a command twice.
+	 * @returns the revision in the state machine's reply. With `defineMachine`, it counts the commands that were not refused
 	 * @throws ClusterError with the reason of that reply, unless it is DONE. After OUTCOME_UNKNOWN, the state machine gets
 	 * the command once or never
 	 * @example
@@ -381,7 +468,7 @@ export class Cluster {
 	propose(command: Data, options: CallOptions = {}): Promise<number> {
 		return rejecting(() => {
 			this.#check("propose", false);
-			return sendCommand(this.#runtime, command, options);
+			return sendCommand(this.#runtime, command, options, revisionOf);
 		});
 	}
 
@@ -398,7 +485,7 @@ export class Cluster {
 	 * const [presses] = await cluster.query(Uint8Array.of(2));
 	 * trace(presses, "\n"); // 5
 	 */
-	query(question: Data, options: CallOptions = {}): Promise<Uint8Array> {
+	query(question: Data = "", options: CallOptions = {}): Promise<Uint8Array> {
 		return rejecting(() => {
 			this.#check("query", false);
 			return sendQuery(this.#runtime, question, options);

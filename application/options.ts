@@ -1,4 +1,5 @@
 /** The options of `new Cluster()`. */
+import type { MachineDescription } from "../core/define-machine.ts";
 import type { StateMachine } from "../core/state-machine.ts";
 import { checkOptions, checkRange, WEEK_MS } from "./runtime/data.ts";
 
@@ -34,11 +35,12 @@ export interface ClusterOptions {
 	 */
 	readonly radio?: { readonly address: string | undefined };
 	/**
-	 * Replaces the key-value store by your own state machine (docs/state-machine.md). Use `propose` and `query` with it.
+	 * Replaces the key-value store by your own state machine (docs/state-machine.md), usually the result of `defineMachine`.
+	 * Use `submit`, `query`, `state` and `watchState` with it.
 	 *
 	 * The calls for keys and jobs, `timeOfDay` and the console's `recover force` then do not work.
 	 */
-	readonly machine?: StateMachine;
+	readonly machine?: MachineDescription | StateMachine;
 	/**
 	 * Only on a client board: the longest time that it stays awake, in milliseconds since the boot. If the program has
 	 * not called `sleep` by then, the board sleeps anyway, and a write that was under way may or may not happen. By
@@ -74,5 +76,7 @@ export function checkClusterOptions(options: ClusterOptions): void {
 		if (typeof command !== "function" || !/^\S+$/.test(name))
 			throw new TypeError(`the command "${name}" must be a function, and its name one word`);
 	if (options.machine !== undefined && !(typeof options.machine.apply === "function" && options.machine.kind > 0))
-		throw new TypeError("the option machine must be a StateMachine with a kind above 0");
+		throw new TypeError(
+			"the option machine must be the result of defineMachine, or a StateMachine with a kind above 0",
+		);
 }

@@ -6,8 +6,8 @@
  *   | type | tag   | length | term   | payload …
  *     u8     u8      u16      u32      `length` bytes, numbers little-endian
  *
- * The last `tag` bytes of the payload say who has sent a command of one's own (core/replica/calls/command-filter.ts).
- * Every other entry has none.
+ * The last `tag` bytes of the payload say who has sent a command of one's own, and for which kind of state machine
+ * (core/replica/calls/command-filter.ts). Every other entry has none.
  */
 
 /** Bytes before the payload. */

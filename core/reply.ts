@@ -24,6 +24,11 @@ export class Reply {
 	version = 0;
 	/** For REGISTER: the id of the session. Otherwise 0. */
 	session = 0;
+	/**
+	 * Only with `defineMachine`: the bytes that `apply` has written for the caller.
+	 * @internal
+	 */
+	declare answer?: Uint8Array;
 
 	/** For GRANT: the id of the new lease, which is the `RESULT` of that command. */
 	get lease(): number {

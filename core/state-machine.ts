@@ -20,9 +20,8 @@ export const STATE_INTEGERS = 6;
 
 export interface StateMachine {
 	/**
-	 * Identifies this state machine and the version of its commands: a number of your choice from 1 to 4,294,967,295.
-	 * Members with different kinds ignore each other, so they cannot reach different states from one log. The key-value
-	 * store has kind 0.
+	 * Identifies this state machine: a number of your choice from 1 to 4,294,967,295. Members with different kinds ignore
+	 * each other, and a member does not start on a flash that another kind has written. The key-value store has kind 0.
 	 */
 	readonly kind: number;
 	/** Index of the last entry that was applied. `apply` sets it. The replica sets it when it has read a snapshot. */

@@ -110,6 +110,7 @@ const LAYERS: { readonly [folder: string]: readonly string[] } = {
 	"core/secure/": ["core/assert", "core/bytes", "core/columns", "core/limits", "core/ports", "core/wire/"],
 	"core/replica/": ["core/"],
 	"core/text/": ["core/"],
+	"core/exports/": ["core/"],
 	"core/": [],
 	"application/": ["core/"],
 	"platform/node/": ["core/", "application/", "node:"],

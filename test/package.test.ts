@@ -290,7 +290,7 @@ describe("the package", () => {
 
 	it("passes the tests of the examples with recipes and with clients, for one seed", async () => {
 		const env = { ...process.env, BALSA_SEED: "1" };
-		for (const name of ["chargers", "door", "sensor", "sump", "well"])
+		for (const name of ["chargers", "door", "sensor", "sump", "tickets", "well"])
 			await run("node", [`node_modules/balsa/examples/${name}/main.test.mjs`], { cwd: folder, env });
 	});
 
@@ -314,13 +314,15 @@ describe("the package", () => {
 			);
 		// In place of `npm install`.
 		symlinkSync(join(ROOT, "node_modules/@moddable"), join(folder, "node_modules/@moddable"));
-		const [typed, plain] = ["typed", "plain"].map((name) => join(folder, name));
-		for (const project of [typed, plain]) {
+		const [typed, plain, machine] = ["typed", "plain", "machine"].map((name) => join(folder, name));
+		for (const project of [typed, plain, machine]) {
 			mkdirSync(project);
 			symlinkSync(join(folder, "node_modules"), join(project, "node_modules"));
 			writeFileSync(join(project, `balsa-${VERSION}.tgz`), "");
 		}
 		await type(plain, "node_modules/.bin/balsa new . && tsc -p jsconfig.json --checkJs");
+		cpSync(join(ROOT, "examples/counter.ts"), join(machine, "counter.ts"));
+		await type(machine, "node_modules/.bin/balsa new . --machine --typescript && tsc");
 		writeFileSync(join(typed, "hardware.ts"), HARDWARE);
 		writeFileSync(join(typed, "limits.ts"), "export const DUTY = 9;");
 		await type(typed, "node_modules/.bin/balsa new . --typescript && tsc --noUncheckedIndexedAccess");

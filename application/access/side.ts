@@ -14,6 +14,8 @@ export interface LocalView extends View {
 
 export interface Side extends Caller {
 	readonly isMember: boolean;
+	/** True while the node leads Raft. A client lacks it. */
+	readonly isLeader?: boolean;
 	/** True once a member has its copy of the store, or once a client has its id and a network connection. */
 	readonly isReady: boolean;
 	/** False on a client board, which keeps no local copy of keys for `get` and `list` to read. */

@@ -4,6 +4,7 @@
  */
 import { OWN_PREFIX } from "../../core/client/keys.ts";
 import { EVENT_EXCEPTION } from "../../core/events.ts";
+import { LEADER } from "../../core/raft/data/role.ts";
 import { leaderAgeMs } from "../../core/replica/calls/node-reads.ts";
 import type { Calls } from "../access/call-queue.ts";
 import type { Route } from "../access/host.ts";
@@ -20,6 +21,10 @@ const VOUCHER_MS = 2000;
 export class MemberSide extends Copy implements Side {
 	get isMember(): boolean {
 		return true;
+	}
+
+	get isLeader(): boolean {
+		return this.host.node?.member?.raft.role === LEADER;
 	}
 
 	get isReady(): boolean {

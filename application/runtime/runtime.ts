@@ -8,6 +8,7 @@ import type { Side } from "../access/side.ts";
 import type { View } from "../access/view.ts";
 import { absentJobs, jobReport, workReport } from "../member/job-report.ts";
 import type { Link } from "../member/link.ts";
+import type { MachineCopy } from "../member/machine-copy.ts";
 import { MemberSide } from "../member/side.ts";
 import { RemoteSide } from "../remote/side.ts";
 
@@ -100,6 +101,8 @@ export class Runtime {
 	restartsFor: "read" | "error" | undefined = undefined;
 	/** The follower whose function is running (job/follower.ts). */
 	follower: { get(key: string, cluster: never): string | undefined } | undefined = undefined;
+	/** Only on a member with a state machine of its own. */
+	declare machineCopy?: MachineCopy;
 	readonly activities: Activity[] = [];
 
 	constructor(host: Host) {

@@ -43,6 +43,8 @@ export const OTHER_LIMITS = 16;
 export const OLD_IMAGE = 17;
 /** No result yet: the node is still reading its flash. */
 export const STARTING = 18;
+/** A state machine of another kind has written the snapshot or a command. */
+export const OTHER_KIND = 19;
 
 const NAMES: readonly string[] = Object.freeze([
 	"READY",
@@ -64,6 +66,7 @@ const NAMES: readonly string[] = Object.freeze([
 	"OTHER_LIMITS",
 	"OLD_IMAGE",
 	"STARTING",
+	"OTHER_KIND",
 ]);
 
 /**

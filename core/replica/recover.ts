@@ -8,6 +8,7 @@
  */
 import { assert } from "../assert.ts";
 import { Configuration, NOBODY, ROLE_VOTER } from "../configuration.ts";
+import type { MachineDescription } from "../define-machine.ts";
 import { commandLength, ENTRY_CONFIGURATION, ENTRY_HEADER_BYTES, entryType } from "../entry.ts";
 import { Formatter } from "../journal/boot/format.ts";
 import { openingJournal } from "../journal/boot/open.ts";
@@ -23,8 +24,10 @@ import { atOnce, between, type Slices } from "../slices.ts";
 import type { StateMachine } from "../state-machine.ts";
 import { Store } from "../store/store.ts";
 import { ConfigurationCodec } from "../wire/configuration.ts";
+import { machineOf } from "./described-machine.ts";
 import { firstFingerprint } from "./format.ts";
 import { CONFIGURATION_BYTES_MAX } from "./snapshot/head.ts";
+import { judgeKind } from "./snapshot/kind-check.ts";
 import { judgeJournal } from "./snapshot/level-check.ts";
 import { loadingSnapshot } from "./snapshot/load.ts";
 import { SnapshotWriter } from "./snapshot/writer.ts";
@@ -42,11 +45,15 @@ const ENTRIES_PER_SLICE = 8;
 /**
  * Reads what one flash holds, without running its node.
  * @param flash it is written to, as at each start of a node: pass a copy if it must not change
- * @param machine what the cluster replicates, in its state before the first command; null for the key-value store
+ * @param machine what the cluster replicates, as for a `Replica`; null for the key-value store
  * @returns the content; or the number in core/journal/status.ts that says why the journal does not open
  */
-export function readSurvivor(flash: Flash, limits: Limits, machine: StateMachine | null = null): Survivor | number {
-	return atOnce(readingSurvivor(flash, limits, machine));
+export function readSurvivor(
+	flash: Flash,
+	limits: Limits,
+	machine: MachineDescription | StateMachine | null = null,
+): Survivor | number {
+	return atOnce(readingSurvivor(flash, limits, machine && machineOf(machine, limits, flash)));
 }
 
 /** As `readSurvivor`, in slices. */
@@ -55,7 +62,7 @@ export function* readingSurvivor(
 	limits: Limits,
 	machine: StateMachine | null,
 ): Slices<Survivor | number> {
-	const journal = yield* between(0, 0.2, openingSurvivor(flash, limits));
+	const journal = yield* between(0, 0.2, openingSurvivor(flash, limits, machine?.kind));
 	if (typeof journal === "number") return journal;
 	return yield* between(0.2, 1, loadingSurvivor(journal, limits, machine ?? new Store(limits)));
 }
@@ -75,10 +82,10 @@ export function openSurvivor(flash: Flash, limits: Limits): Journal | number {
 	return atOnce(openingSurvivor(flash, limits));
 }
 
-function openingSurvivor(flash: Flash, limits: Limits): Slices<Journal | number> {
+function openingSurvivor(flash: Flash, limits: Limits, kind = 0): Slices<Journal | number> {
 	const judge = (journal: Journal, keepsLog: boolean) =>
 		// Only another member could repair faulty entries, and the survivor has no peers left.
-		keepsLog && journal.firstFaulty() !== Infinity ? RECORD_DAMAGED : judgeJournal(journal, keepsLog, limits, BUILD);
+		keepsLog && journal.firstFaulty() !== Infinity ? RECORD_DAMAGED : judgeSurvivor(journal, keepsLog, limits, kind);
 	return openingJournal(flash, limits, null, judge);
 }
 
@@ -89,8 +96,14 @@ function openingSurvivor(flash: Flash, limits: Limits): Slices<Journal | number>
 export function salvageSurvivor(flash: Flash, limits: Limits): Journal | number {
 	const journal = salvageJournal(flash, limits);
 	if (typeof journal === "number") return journal;
-	const status = judgeJournal(journal, true, limits, BUILD);
+	const status = judgeSurvivor(journal, true, limits, 0);
 	return status === READY ? journal : status;
+}
+
+function judgeSurvivor(journal: Journal, keepsLog: boolean, limits: Limits, kind: number): number {
+	return (
+		judgeJournal(journal, keepsLog, limits, BUILD) || judgeKind(journal, keepsLog, kind, new Uint8Array(DATAGRAM_BYTES))
+	);
 }
 
 /** The content of one flash: journal, state and configuration. */

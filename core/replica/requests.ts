@@ -294,7 +294,8 @@ export class Requests {
 		const call = this.calls.openLocal(OPERATION_WRITE);
 		if (call === NO_CALL) return -BUSY;
 		const reason =
-			leaseEnds?.propose(bytes, offset, length, call) ?? this.raft.propose(ENTRY_COMMAND, bytes, offset, length, call);
+			(this.store === null ? this.filter : leaseEnds)?.propose(bytes, offset, length, call) ??
+			this.raft.propose(ENTRY_COMMAND, bytes, offset, length, call);
 		if (reason === DONE) return call;
 		this.calls.close(call);
 		return -reason;
@@ -339,7 +340,9 @@ export class Requests {
 		fields[RESPONSE_CREATE_REVISION] = reply.createRevision;
 		fields[RESPONSE_MOD_REVISION] = reply.modRevision;
 		fields[RESPONSE_VERSION] = reply.version;
-		this.answers.end(call, this.answers.responder.page, 0, 0);
+		const answer = this.store === null && reply.reason === DONE ? reply.answer : undefined;
+		if (answer === undefined) this.answers.end(call, this.answers.responder.page, 0, 0);
+		else this.answers.end(call, answer, 0, answer.length);
 	}
 
 	private reportSession(reply: Reply): void {

@@ -2,6 +2,7 @@
 import type { Cluster } from "../../application/cluster.ts";
 import { alarm } from "../../application/problems/recipes.ts";
 import { ClusterError } from "../../application/runtime/errors.ts";
+import * as machine from "../../core/define-machine.ts";
 import { seedRandom } from "../../platform/qemu/application/natives";
 import program from "../../platform/qemu/application/program";
 import { connectWiring, say, wiring } from "../../platform/qemu/application/wiring.ts";
@@ -25,7 +26,16 @@ export class Program implements Guest {
 		seedRandom();
 		connectWiring();
 		const { timers } = wiring.platform;
-		const modules = provided({ Cluster: BoardCluster, ClusterError, recipes, sendAlerts, servePage, timers, wiring });
+		const modules = provided({
+			Cluster: BoardCluster,
+			ClusterError,
+			machine,
+			recipes,
+			sendAlerts,
+			servePage,
+			timers,
+			wiring,
+		});
 		// For platform/qemu/application/main.js.
 		Object.assign(globalThis, { balsaProgram: () => program(modules, (...texts) => this.trace(texts.join(""))) });
 		start(async () => ({ alarm, keepEvents: recipes.keepEvents, sendAlerts, servePage }));

@@ -3,6 +3,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import type { BuildOptions, OnLoadResult, Plugin } from "esbuild";
 import * as recipes from "../../application/recipes/all.ts";
+import * as machine from "../../core/define-machine.ts";
 import { ANY_CHIP, CHIP_MODELS } from "../../platform/simulated/chips.ts";
 import { provided } from "../../platform/simulated/provided.ts";
 import { ROOT } from "../paths.ts";
@@ -16,6 +17,7 @@ export type Exported = Readonly<Record<string, readonly string[]>>;
 const { "./wiring": _, ...NAMESPACES } = provided({
 	Cluster: null,
 	ClusterError: null,
+	machine,
 	recipes,
 	sendAlerts: null,
 	servePage: null,

@@ -1,12 +1,12 @@
 /** The conformance test of a user's state machine. */
 import assert from "node:assert/strict";
-import { Layout, snapshotSectors } from "../../core/journal/medium/layout.ts";
-import type { Limits } from "../../core/limits.ts";
-import { HEADER_BYTES_MAX } from "../../core/replica/snapshot/head.ts";
+import { PROFILE_A } from "../../core/limits.ts";
+import { DONE } from "../../core/reasons.ts";
+import { type DescribedMachine, machineOf, stateLimitBytes } from "../../core/replica/described-machine.ts";
 import { ImageFlash } from "../../platform/node/member/image.ts";
 import { Random } from "../../sim/random.ts";
 import { RULES } from "./rules.ts";
-import { type StateMachineOptions, Trial } from "./trial.ts";
+import { applyTo, COMMANDS, type StateMachineOptions, Trial } from "./trial.ts";
 
 const METHODS = [
 	"check",
@@ -29,33 +29,37 @@ const SIZE_STEP = 20;
  * @returns the largest `stateBytesMax` that it has seen, and the limit of the profile
  * @throws Error that names the first broken rule; TypeError for a wrong option
  * @example
- * import { PROFILE_A } from "balsa/core";
  * import { checkStateMachine } from "balsa/testing";
- * import { Counter } from "./counter.js";
+ * import { CALL, DRAW, tickets } from "./tickets.js";
  *
- * checkStateMachine({
- * 	limits: PROFILE_A,
- * 	create: () => new Counter(),
- * 	command: (random) => Uint8Array.of(random(16), random(256), random(256)),
- * });
+ * checkStateMachine({ machine: tickets, command: (random) => Uint8Array.of(random(2) ? DRAW : CALL) });
  */
 export function checkStateMachine(options: StateMachineOptions): { stateBytes: number; limitBytes: number } {
-	checkOptions(options);
-	const trial = new Trial(options);
-	const limitBytes = stateLimitBytes(options.limits);
+	const trial = trialOf(options ?? {});
+	const limitBytes = stateLimitBytes(new ImageFlash(), trial.limits);
 	checkRule("implements StateMachine", () => checkMembers(trial));
 	for (const [title, rule] of Object.entries(RULES)) checkRule(title, () => rule(trial));
+	if (options.machine) checkRule("changes nothing when it refuses a command", () => checkRefusals(trial));
 	const stateBytes = checkRule("fits a snapshot, also at its largest", () => checkSize(trial, limitBytes));
 	return { stateBytes, limitBytes };
 }
 
-function checkOptions(options: StateMachineOptions): void {
-	if (typeof options?.create !== "function" || typeof options.command !== "function")
-		throw new TypeError("checkStateMachine needs { limits, create, command }, where create and command are functions");
-	if (!(options.limits?.commandBytes > 0) || options.limits.treeSectors !== undefined)
+function trialOf({ command, create: given, limits = PROFILE_A, machine }: StateMachineOptions): Trial {
+	const flash = new ImageFlash();
+	const create = machine ? () => machineOf(machine, limits, flash) : given;
+	if (typeof create !== "function" || typeof command !== "function")
+		throw new TypeError(
+			"checkStateMachine needs { machine, command } or { create, command }, where create and command are functions",
+		);
+	if (!(limits?.commandBytes > 0) || limits.treeSectors !== undefined)
 		throw new TypeError("the option limits must be PROFILE_S, PROFILE_A, PROFILE_M or PROFILE_L of balsa/core");
-	if (new Set([options.create(), options.create()]).size < 2)
-		throw new TypeError("the option create must return a new state machine each time");
+	if (new Set([create(), create()]).size < 2)
+		throw new TypeError(
+			machine
+				? "the option machine must be the result of defineMachine"
+				: "the option create must return a new state machine each time",
+		);
+	return new Trial({ command, create, limits });
 }
 
 function checkRule<T>(title: string, rule: () => T): T {
@@ -74,10 +78,17 @@ function checkMembers(trial: Trial): void {
 	assert.ok(machine.appliedIndex === 0, "appliedIndex must begin at 0");
 }
 
-/** @returns the bytes that a snapshot has for a state, on flash with sectors of 4 KiB */
-export function stateLimitBytes(limits: Limits): number {
-	const flash = new ImageFlash();
-	return new Layout(flash, snapshotSectors(flash, limits)).snapshotCapacity() - HEADER_BYTES_MAX;
+/** A refused command keeps the revision, so no program would hear of its change. */
+function checkRefusals(trial: Trial): void {
+	const [machine, random] = [trial.create() as DescribedMachine, new Random(13)];
+	for (let count = 0; count < 10 * COMMANDS; count++) {
+		const [command, hash] = [trial.command(random, machine), machine.stateHash()];
+		const { reason } = applyTo(machine, command) as { reason: number };
+		if (reason !== DONE && machine.stateHash() !== hash)
+			assert.fail(
+				`apply has changed the state for the command [${command}], and then returned a value. Return only to refuse, and write a result into \`answer\``,
+			);
+	}
 }
 
 /** @returns the largest size */

@@ -1,5 +1,6 @@
 /** Drives a state machine as a member does, for the rules of rules.ts. */
 import assert from "node:assert/strict";
+import type { MachineDescription } from "../../core/define-machine.ts";
 import { ENTRY_COMMAND } from "../../core/entry.ts";
 import { DATAGRAM_BYTES, type Limits } from "../../core/limits.ts";
 import { DONE } from "../../core/reasons.ts";
@@ -10,10 +11,12 @@ import { Random } from "../../sim/random.ts";
 
 /** The options of `checkStateMachine`. */
 export interface StateMachineOptions {
-	/** The profile of your cluster, such as `PROFILE_A` of `balsa/core`. */
-	readonly limits: Limits;
-	/** Returns a new state machine, in its state before the first command. */
-	create(): StateMachine;
+	/** The profile of your cluster, such as `PROFILE_M` of `balsa/core`. By default A, as for a program on a board. */
+	readonly limits?: Limits;
+	/** The result of `defineMachine`. */
+	readonly machine?: MachineDescription;
+	/** In place of `machine`: returns a new `StateMachine`, in its state before the first command. */
+	create?(): StateMachine;
 	/**
 	 * Returns a command that a client could send. The commands should reach all of the state, and make it as large as it
 	 * can get.
@@ -22,6 +25,8 @@ export interface StateMachineOptions {
 	 */
 	command(random: (bound: number) => number, index: number): Uint8Array;
 }
+
+type TrialOptions = Required<Omit<StateMachineOptions, "machine">>;
 
 /** How many commands make a typical state. */
 export const COMMANDS = 400;
@@ -54,9 +59,9 @@ export class Trial {
 	readonly limits: Limits;
 	/** The smallest piece in which snapshots are written and read. */
 	readonly sliceBytesMin: number;
-	private readonly options: StateMachineOptions;
+	private readonly options: TrialOptions;
 
-	constructor(options: StateMachineOptions, sliceBytesMin = ITEM_BYTES_MAX) {
+	constructor(options: TrialOptions, sliceBytesMin = ITEM_BYTES_MAX) {
 		this.limits = options.limits;
 		this.sliceBytesMin = sliceBytesMin;
 		this.options = options;

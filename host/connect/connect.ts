@@ -23,7 +23,7 @@ export interface ConnectOptions extends FindOptions {
 	readonly timeoutMs?: number | undefined;
 	/** The prefix to which the client key is limited. The recipes and `ttlSeconds` keep their own keys there. */
 	readonly prefix?: string | undefined;
-	/** True if the cluster runs a state machine of your own. Then `propose` and `query` replace the calls of the store. */
+	/** True if the cluster runs a state machine of your own. Then `submit` and `query` replace the calls of the store. */
 	readonly machine?: boolean | undefined;
 	/** Gets each line about a problem that no promise reports, such as an exception in a callback. By default stderr does. */
 	readonly warn?: ((line: string) => void) | undefined;

@@ -6,6 +6,7 @@
  */
 export { ClusterError } from "../../application/runtime/errors.ts";
 export { SERIALIZABLE, SNAPSHOT_ISOLATION } from "../../core/client/optimistic.ts";
+export * from "../../core/client/recipes/all.ts";
 export * from "../../core/reasons.ts";
 export {
 	KEYS_ADD,
@@ -22,4 +23,3 @@ export {
 export * from "../../platform/node/client/client.ts";
 export type { Listing, RemoteCluster } from "../../platform/node/client/remote-cluster.ts";
 export { type ConnectOptions, connect } from "../connect/connect.ts";
-export * from "./recipes.ts";

@@ -6,6 +6,7 @@ import type { Campaign } from "../../application/job/campaign.ts";
 import { checkOptions } from "../../application/runtime/data.ts";
 import { type ClusterError, troubleOf } from "../../application/runtime/errors.ts";
 import type { Runtime } from "../../application/runtime/runtime.ts";
+import * as machine from "../../core/define-machine.ts";
 import type { Member } from "../../core/replica/member.ts";
 import { RESET_SOFTWARE } from "../../core/text/resets.ts";
 import { consolePinNote } from "../../firmware/application/console-pins.ts";
@@ -699,6 +700,7 @@ export class Board implements Connections {
 			...provided({
 				Cluster,
 				ClusterError: library["ClusterError"],
+				machine,
 				recipes,
 				sendAlerts: library["sendAlerts"],
 				servePage: checkingEntities(library["servePage"] as never, bench.usage.entities),

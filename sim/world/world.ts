@@ -4,6 +4,7 @@
  * format, the sessions and the recovery are those that ship.
  */
 import { Configuration, DRIFT_PER_MILLE, ROLE_NONE, ROLE_VOTER, ROLE_WITNESS } from "../../core/configuration.ts";
+import type { MachineDescription } from "../../core/define-machine.ts";
 import type { Identity } from "../../core/journal/identity.ts";
 import type { Limits } from "../../core/limits.ts";
 import { type Cipher, type Entropy, FLASH_WORN_TEXT, type Gauges, type Trace } from "../../core/ports.ts";
@@ -80,7 +81,7 @@ export interface WorldOptions {
 	/** If it is given, the cluster has a key, and this seals its frames. */
 	readonly cipher?: Cipher;
 	/** Makes the state machine of a node at each of its starts; default the key-value store. */
-	readonly machine?: () => StateMachine;
+	readonly machine?: () => MachineDescription | StateMachine;
 }
 
 /** Observes the world; it hears of things that have already happened. It may throw an error if they are wrong. */

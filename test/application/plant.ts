@@ -6,6 +6,7 @@ import { RemoteLink } from "../../application/remote/link.ts";
 import { Runtime } from "../../application/runtime/runtime.ts";
 import type { Call } from "../../core/client/call.ts";
 import { Configuration, ROLE_VOTER } from "../../core/configuration.ts";
+import type { MachineDescription } from "../../core/define-machine.ts";
 import { SECRET_BYTES } from "../../core/journal/secret.ts";
 import { HIGHEST_LEVEL } from "../../core/level.ts";
 import { type Limits, PROFILE_A } from "../../core/limits.ts";
@@ -39,7 +40,7 @@ interface Shape {
 	readonly age?: Age;
 	readonly hasKey?: boolean;
 	readonly limits?: Limits;
-	readonly machine?: () => StateMachine;
+	readonly machine?: () => MachineDescription | StateMachine;
 	readonly workPerTurn?: number;
 }
 

@@ -11,11 +11,12 @@ import { addTools, BALSA, installPackage, PROJECTS, writeProject } from "../../s
 
 const MORE_ON_C6_BYTES = 43_776;
 /** Their programs are those of other projects, at most in another language. */
-const LIKE_OTHERS = ["pump", "new-typescript", "new-site-javascript"];
+const LIKE_OTHERS = ["pump", "new-typescript", "new-site-javascript", "tickets", "new-machine-typescript"];
 /** By project: the pins that its program switches on. */
 const PINS = {
 	"new-javascript": [4],
 	"new-site-typescript": [4],
+	"new-machine-javascript": [4],
 	chargers: [5, 4],
 	door: [4],
 	greenhouse: [5],
@@ -78,13 +79,21 @@ describe("the image for a chip", () => {
 			const main = join(project, "main.js");
 			if (name === "chargers")
 				writeFileSync(main, readFileSync(main, "utf8").replace("restMs: 30_000", "restMs: 2000"));
+			// Nobody presses the dispenser's button.
+			if (name.includes("machine"))
+				writeFileSync(
+					main,
+					readFileSync(main, "utf8")
+						.replace("button.read() === 0", "cluster.isReady && !wasPressed")
+						.replace(", 50)", ", 1000)"),
+				);
 			const { status, stderr, stdout } = memory(project, "--json");
 			assert.equal(status, 0, stderr);
 			assert.doesNotMatch(stderr, /STACK_TIGHT/);
 			const { freeBytes, outputs, shrinksBytesPerHour }: Memory = JSON.parse(stdout);
 			assert.deepEqual([outputs, shrinksBytesPerHour], [pins, 0]);
-			// The page and the alerts are not for a C3.
-			if (/sump|well|site/.test(name)) return assert.ok(freeBytes > 32_768, stdout);
+			// The page and the alerts are not for a C3, and a state machine leaves the room of the store.
+			if (/sump|well|site|machine/.test(name)) return assert.ok(freeBytes > 32_768, stdout);
 			const freeOnC3 = freeBytes - (targetIn(project)?.chip === "esp32c6" ? MORE_ON_C6_BYTES : 0);
 			assert.ok(freeOnC3 > 11_264 && freeOnC3 < 35_840, stdout);
 		});

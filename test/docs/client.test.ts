@@ -5,7 +5,6 @@ import { EventEmitter } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { Counter } from "../../examples/counter.ts";
 import Cluster from "../../host/exports/application.ts";
 import * as recipes from "../../host/exports/application-recipes.ts";
 import * as client from "../../host/exports/client.ts";
@@ -13,6 +12,7 @@ import { CLUSTER_ID, HostCluster, SECRET } from "../host/cli/host-cluster.ts";
 import { withVariables } from "../host/connect/variables.ts";
 import { useQuickTime } from "../quick-time.ts";
 import { blocksOf, ROOT } from "./references.ts";
+import { ticketsOf } from "./tickets.ts";
 
 const AsyncFunction = (async () => {}).constructor as FunctionConstructor;
 
@@ -81,9 +81,9 @@ describe("the examples of connect", () => {
 	it("run with a state machine of one's own", async () => {
 		using members = await HostCluster.start(1);
 		members.crash(1);
-		await members.boot(1, new Counter());
-		const [code] = blocksOf("docs/state-machine.md");
-		assert.deepEqual(await run(`${code}console.log(total, low, high);`, members, { machine: true }), ["5 5 0"]);
+		await members.boot(1, ticketsOf("docs/state-machine.md"));
+		const [code] = blocksOf("docs/state-machine.md", /connect/);
+		assert.deepEqual(await run(`${code}console.log(last);`, members, { machine: true }), ["2"]);
 	});
 
 	it("run as a member, which stops its job at SIGTERM", async () => {

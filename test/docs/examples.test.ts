@@ -42,6 +42,7 @@ function examplesIn(folder: string): { title: string; code: string }[] {
 describe("the examples in docstrings", () => {
 	const [programs, tests] = ["application", "host/testing"].map(examplesIn);
 	programs.push(...examplesIn("host/exports").filter(({ title }) => /^(alerts|page)\.ts/.test(title)));
+	programs.push(...examplesIn("core").filter(({ title }) => title.startsWith("define-machine.ts")));
 	const folder = suiteFolder();
 	let files = 0;
 
@@ -61,6 +62,7 @@ describe("the examples in docstrings", () => {
 		const [, shown] = /```json\n(.*?)```/s.exec(page("application.md")) ?? assert.fail();
 		writeFileSync(join(folder, "manifest.json"), shown);
 		copyFileSync(join(ROOT, "examples/pump/main.js"), join(folder, "main.js"));
+		copyFileSync(join(ROOT, "examples/tickets/tickets.js"), join(folder, "tickets.js"));
 		const counter = readFileSync(join(ROOT, "examples/counter.ts"), "utf8");
 		writeFileSync(join(folder, "counter.ts"), counter.replace("balsa/core", join(ROOT, "host/exports/core.ts")));
 	});
@@ -132,6 +134,14 @@ describe("the examples in docstrings", () => {
 			await boards.advance(3000);
 		}
 	});
+
+	for (const name of ["README.md", "docs/state-machine.md"])
+		it(`draw a ticket on a board, with the state machine of ${name}`, async () => {
+			const [[machine], [board]] = [blocksOf(name, /defineMachine/), blocksOf("docs/state-machine.md", /watchState/)];
+			const program = write(`import Cluster from "balsa"; ${machine} ${board} await cluster.submit(Uint8Array.of(1));`);
+			const boards = await Boards.start({ program, boards: 1, strict: true });
+			await boards.until(() => boards.all[0].lines.includes("1 tickets"));
+		});
 
 	it("put a client board to sleep, as docs/sensors.md says", async () => {
 		for (const code of blocksOf("docs/sensors.md", /new Cluster\(/)) {

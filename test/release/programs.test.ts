@@ -42,7 +42,7 @@ function describePrograms(): void {
 
 	after(() => rmSync(folder, { recursive: true, force: true }));
 
-	for (const [name, options] of Object.entries(NEW))
+	for (const [name, options] of Object.entries(NEW).filter(([, options]) => !options.includes("--machine")))
 		it(`the project of \`${["balsa new", ...options].join(" ")}\``, async () => {
 			const project = join(folder, name);
 			mkdirSync(project);

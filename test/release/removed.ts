@@ -1,7 +1,9 @@
 /** The names of the previous release that today's code has dropped on purpose. A release empties both tables. */
 
 /** By a name that its upgrade step in CHANGELOG.md mentions: its lines, as names.test.ts prints them. */
-export const WITH_UPGRADE_STEP: Readonly<Record<string, RegExp>> = {};
+export const WITH_UPGRADE_STEP: Readonly<Record<string, RegExp>> = {
+	"--level 9": /^command balsa format --level is 9 by default$/,
+};
 
 /** By what it was. The user docs of the previous release did not show it. */
 export const NEVER_SHOWN: Readonly<Record<string, RegExp>> = {

@@ -3,17 +3,13 @@ import assert from "node:assert/strict";
 import { crc32c } from "../../core/bytes.ts";
 import { PROFILE_A, PROFILE_M, PROFILE_S } from "../../core/limits.ts";
 import { BUSY, DONE, FORBIDDEN, KEY_NOT_FOUND, OUTCOME_UNKNOWN, REQUEST_TOO_LARGE } from "../../core/reasons.ts";
+import { configurationOf } from "../../core/replica/inspect.ts";
 import { readSurvivor } from "../../core/replica/recover.ts";
-import { configurationOf } from "../../host/exports/replica-state.ts";
 import { CALM } from "../../sim/options/links.ts";
-import { Random } from "../../sim/random.ts";
 import { clientAddress } from "../../sim/world/client-end.ts";
 import type { SimulatedNode } from "../../sim/world/world.ts";
 import { commandOf, STATE_BYTES_MAX, Tally } from "./tally.ts";
-import { TallySite, tallyOf } from "./tally-site.ts";
-
-const LOSSY = { ...CALM, lossPermille: 200, duplicatePermille: 50, replayPermille: 20, replayMsMax: 30_000 };
-const OFTEN = { ...PROFILE_A, snapshotEvery: PROFILE_A.logEntries };
+import { LOSSY, OFTEN, TallySite, tallyOf } from "./tally-site.ts";
 
 function assertOnce(site: TallySite, unknownShare: number): void {
 	const [done, unknown] = [site.count(DONE), site.count(OUTCOME_UNKNOWN)];
@@ -25,26 +21,6 @@ function assertOnce(site: TallySite, unknownShare: number): void {
 }
 
 describe("a command to a state machine of one's own", () => {
-	it("is applied once, of 10,000 through 20 % loss, new leaders, restarts and snapshots", () => {
-		const site = new TallySite({ limits: OFTEN, network: LOSSY, nodes: 5 });
-		const { world } = site;
-		const random = new Random(1);
-		let [crashes, installed, isOver] = [0, 0, false];
-		const strike = () => {
-			if (isOver) return;
-			const victim = (crashes++ % 2 === 0 && world.leader()) || world.nodes[random.below(world.nodes.length)];
-			installed += victim.replica?.member?.snapshots.installed ?? 0;
-			world.crash(victim);
-			world.after(random.between(0, 15_000), () => victim.replica === null && world.boot(victim));
-			world.after(30_000, strike);
-		};
-		strike();
-		site.flood(10_000, 7, 2);
-		isOver = true;
-		assertOnce(site, 0.0099);
-		assert.ok(crashes >= 10 && installed > 0, `${crashes} crashes, ${installed} snapshots installed`);
-	});
-
 	it("may be applied twice below the level, which the checker notices", () => {
 		const site = new TallySite({ network: LOSSY, level: 8 });
 		site.flood(60, 1);

@@ -4,20 +4,25 @@ import type { Call } from "../../core/client/call.ts";
 import { propose } from "../../core/client/commands.ts";
 import { PROFILE_A } from "../../core/limits.ts";
 import { DONE } from "../../core/reasons.ts";
-import { configurationOf } from "../../host/exports/replica-state.ts";
+import { configurationOf } from "../../core/replica/inspect.ts";
 import { History, hexOf } from "../../sim/history/history.ts";
 import { judge } from "../../sim/history/linearizability.ts";
 import { CALM } from "../../sim/options/links.ts";
+import { Random } from "../../sim/random.ts";
 import { ClientEnd, clientAddress } from "../../sim/world/client-end.ts";
 import { type SimulatedNode, World, type WorldOptions } from "../../sim/world/world.ts";
 import { commandOf, NAME_BYTES, Tally } from "./tally.ts";
 
 const CLIENT_LIMITS = { reads: 64, requestBytes: 1280 };
 
+export const LOSSY = { ...CALM, lossPermille: 200, duplicatePermille: 50, replayPermille: 20, replayMsMax: 30_000 };
+/** With frequent snapshots. */
+export const OFTEN = { ...PROFILE_A, snapshotEvery: PROFILE_A.logEntries };
+
 /** The code of the members and of the clients. A test of two releases replaces a part of it. */
 const TODAY = { World, ClientEnd, propose };
 
-interface SiteOptions extends Partial<WorldOptions> {
+export interface SiteOptions extends Partial<WorldOptions> {
 	readonly code?: Partial<typeof TODAY>;
 	/** What the members' flash holds, in place of a new cluster. */
 	readonly images?: readonly Uint8Array[];
@@ -62,8 +67,12 @@ export class TallySite {
 		return this.#ends[number];
 	}
 
-	#answered(call: Call): void {
+	protected record(call: Call): void {
 		this.history.answered(call.call, call, this.world.nowMs);
+	}
+
+	#answered(call: Call): void {
+		this.record(call);
 		this.reasons.set(call.call, call.reason);
 		const onEnd = this.#onEnd.get(call.call);
 		if (onEnd) this.world.after(0, onEnd);
@@ -107,31 +116,55 @@ export class TallySite {
 		this.until(() => this.reasons.size === last, Infinity);
 	}
 
+	/** As `flood`, while a member crashes every 30 s, and the leader every other time. */
+	floodThroughCrashes(count: number, clients: number, width: number): void {
+		const { world } = this;
+		const random = new Random(1);
+		let [crashes, installed, isOver] = [0, 0, false];
+		const strike = () => {
+			if (isOver) return;
+			const victim = (crashes++ % 2 === 0 && world.leader()) || world.nodes[random.below(world.nodes.length)];
+			installed += victim.replica?.member?.snapshots.installed ?? 0;
+			world.crash(victim);
+			world.after(random.between(0, 15_000), () => victim.replica === null && world.boot(victim));
+			world.after(30_000, strike);
+		};
+		strike();
+		this.flood(count, clients, width);
+		isOver = true;
+		assert.ok(crashes >= 10 && installed > 0, `${crashes} crashes, ${installed} snapshots installed`);
+	}
+
 	/** @returns how many calls have ended with this reason */
 	count(reason: number): number {
 		return [...this.reasons.values()].filter((each) => each === reason).length;
 	}
 
-	/** Ends the faults, and waits until all members have the same state. @returns that state */
+	/** As `converge`. @returns that state */
 	settle(): Tally {
+		this.converge();
+		return tallyOf(this.leader);
+	}
+
+	/** Ends the faults, and waits until all members have the same state. */
+	converge(): void {
 		const { world } = this;
 		world.calm();
 		for (const node of world.nodes) if (node.replica === null) world.boot(node);
 		world.run(world.nowMs + 3000);
 		const lastIndex = () => world.leader()?.replica?.member?.raft.log.lastIndex;
-		this.until(() => world.nodes.every((node) => tallyOf(node).appliedIndex === lastIndex()));
-		for (const node of world.nodes) assert.equal(tallyOf(node).stateHash(), tallyOf(this.leader).stateHash());
-		return tallyOf(this.leader);
+		this.until(() => world.nodes.every((node) => node.replica?.member?.machine.appliedIndex === lastIndex()));
+		assert.equal(new Set(world.nodes.map((node) => node.replica?.member?.machine.stateHash())).size, 1);
 	}
 
 	/** Has the leader raise the cluster's level, and waits until all members have applied that. */
 	raise(level: number): void {
-		this.settle();
+		this.converge();
 		const replica = this.leader.replica ?? assert.fail();
 		const next = configurationOf(replica) ?? assert.fail();
 		assert.ok(replica.changeConfiguration(Object.assign(next, { level }), next.index) > 0);
 		this.world.wake(this.leader, 0);
-		this.settle();
+		this.converge();
 		assert.equal(configurationOf(replica)?.level, level);
 	}
 

@@ -45,6 +45,7 @@ import { EXACT, FAILING, UNATTENDED } from "./program.ts";
 import { bridge, CLUSTER_ID, derivations, LoneMember, PEERS, servePump, settingsByState } from "./samples.ts";
 import { spareFrames, startSpare, WITH_SPARE_PATH } from "./spare-frames.ts";
 import { keysOf, startSump } from "./sump.ts";
+import { ticketFiles } from "./tickets.ts";
 import {
 	askCable,
 	eventsOf,
@@ -557,6 +558,10 @@ function keepTally(): void {
 	keep("tally.json", { checksum, revision });
 }
 
+function keepTickets(): void {
+	for (const [name, content] of Object.entries(ticketFiles())) keep(name, content);
+}
+
 async function keepLatched(): Promise<void> {
 	const { boards, made, site } = await startLatched();
 	const board = site.board(2);
@@ -608,7 +613,16 @@ async function keepLatched(): Promise<void> {
 }
 
 mkdirSync(path(""));
-for (const story of [keepComputer, keepServed, keepRetained, keepEsp32, keepSmall, keepLateCopy, keepTally])
+for (const story of [
+	keepComputer,
+	keepServed,
+	keepRetained,
+	keepEsp32,
+	keepSmall,
+	keepLateCopy,
+	keepTally,
+	keepTickets,
+])
 	await story();
 for (const story of [
 	keepApplication,

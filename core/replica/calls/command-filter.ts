@@ -15,14 +15,14 @@
  * A copy can only be in an entry after the offer. The leader knows all of those: it has applied the entries of earlier
  * terms, and each unapplied entry has a call, which a copy joins. If it has forgotten one, it refuses the command.
  */
-import { readIntegers, writeIntegers } from "../../bytes.ts";
-import { commandLength, ENTRY_HEADER_BYTES, entryLength, entryType } from "../../entry.ts";
-import { TAGS_LEVEL } from "../../level.ts";
+import { copy, readIntegers, writeIntegers } from "../../bytes.ts";
+import { commandLength, ENTRY_COMMAND, ENTRY_HEADER_BYTES, entryLength, entryType } from "../../entry.ts";
+import { KINDS_LEVEL, TAGS_LEVEL } from "../../level.ts";
 import { APPEND_OVERHEAD_BYTES, DATAGRAM_BYTES, type Limits } from "../../limits.ts";
 import { OWNER_UNIT } from "../../opening.ts";
 import { NO_CALL } from "../../raft/data/proposals.ts";
 import type { Raft } from "../../raft/raft.ts";
-import { BUSY, NOT_READY, REQUEST_TOO_LARGE, SESSION_EXPIRED } from "../../reasons.ts";
+import { BUSY, DONE, NOT_READY, REQUEST_TOO_LARGE, SESSION_EXPIRED } from "../../reasons.ts";
 import type { Reply } from "../../reply.ts";
 import type { StateMachine } from "../../state-machine.ts";
 import { IDLE_MS, type Session } from "../../store/session.ts";
@@ -35,11 +35,16 @@ import {
 	REQUEST_NUMBER,
 	RESPONSE_OFFER,
 } from "../../wire/client-messages.ts";
+import { DescribedMachine } from "../described-machine.ts";
+import { KIND_BYTES, writeKind } from "../snapshot/kind.ts";
 import type { Answers } from "./answers.ts";
 
-/** A tag is the head of the command's request: its nonce, its number, its operation and its lane, in CBOR. */
+/**
+ * A tag begins with the head of the command's request: its nonce, its number, its operation and its lane, in CBOR. A
+ * command without a lane lacks that part. From KINDS_LEVEL on, the tag ends with the kind of the state machine.
+ */
 const TAG_INTEGERS = REQUEST_LIMIT;
-const TAG_BYTES_MAX = 19;
+const TAG_BYTES_MAX = 19 + KIND_BYTES;
 /** The column of `CommandFilter.fields` that a tag leaves free. */
 const OFFER = 0;
 
@@ -82,6 +87,13 @@ export class CommandFilter {
 		this.sessions = new Sessions({ ...raft.limits, sessions: raft.limits.sessions + LANES });
 		this.sessions.hasOpenings = true;
 		for (const session of this.sessions.table) session.usedMs = -Infinity;
+		if (machine instanceof DescribedMachine && machine.answer.length > 0) this.keepAnswers(machine.answer.length);
+	}
+
+	private keepAnswers(length: number): void {
+		const { table } = this.sessions;
+		const all = new ArrayBuffer(table.length * length);
+		for (let at = 0; at < table.length; at++) table[at].answer = new Uint8Array(all, at * length, length);
 	}
 
 	/** @returns true for a command that would take the room of its tag */
@@ -92,17 +104,16 @@ export class CommandFilter {
 	/** At the leader, handles a request whose command the state machine has checked. */
 	receive(bytes: Uint8Array): void {
 		const { raft, writes } = this;
-		const { fields, length, offset, secondLength, secondOffset } = writes.answers.request;
+		const { fields, length, secondLength, secondOffset } = writes.answers.request;
 		if (this.isTooLong(length)) return writes.refuseWrite(REQUEST_TOO_LARGE);
 		// A client of an earlier release names no lane.
-		if (fields[REQUEST_LIMIT] === 0 || raft.configuration.level < TAGS_LEVEL)
-			return writes.append(bytes, offset, length);
+		if (fields[REQUEST_LIMIT] === 0 || raft.configuration.level < TAGS_LEVEL) return this.append(bytes, 0);
 		if (this.index < raft.termStartIndex) return writes.refuseWrite(NOT_READY);
 		const hasOffer = readIntegers(bytes, secondOffset, secondOffset + secondLength, this.row, OFFER, 1) > 0;
 		const session = this.reserve(fields, hasOffer);
 		if (session === null) writes.refuseWrite(BUSY);
 		else if (!hasOffer) writes.answers.replyNumber(RESPONSE_OFFER, this.index, NOT_READY);
-		else if (this.fields[OFFER] >= session.lastIndex) this.append(bytes);
+		else if (this.fields[OFFER] >= session.lastIndex) this.append(bytes, TAG_INTEGERS);
 		else if (fields[REQUEST_NUMBER] === session.request) this.repeat(session);
 		else writes.refuseWrite(SESSION_EXPIRED);
 	}
@@ -148,15 +159,35 @@ export class CommandFilter {
 		return session;
 	}
 
-	/** Proposes the request's command. The tag is written behind it, over the rest of the datagram. */
-	private append(bytes: Uint8Array): void {
+	/**
+	 * Proposes the request's command. The tag is written behind it, over the rest of the datagram.
+	 * @param integers of the request's head that the tag gets
+	 */
+	private append(bytes: Uint8Array, integers: number): void {
 		const { log } = this.raft;
 		const { lastIndex } = log;
 		const { length, offset, row } = this.writes.answers.request;
-		const end = writeIntegers(bytes, offset + length, bytes.length, row, NONCE_HIGH, TAG_INTEGERS);
-		if (end < 0) return this.writes.refuseWrite(REQUEST_TOO_LARGE);
+		const at = writeIntegers(bytes, offset + length, bytes.length - KIND_BYTES, row, NONCE_HIGH, integers);
+		if (at < 0) return this.writes.refuseWrite(REQUEST_TOO_LARGE);
+		const end = this.endTag(bytes, at);
 		this.writes.append(bytes, offset, end - offset);
 		if (log.lastIndex > lastIndex) this.raft.tagProposal(end - offset - length);
+	}
+
+	/** Proposes a command of the application on this node. @returns as `Raft.propose` */
+	propose(bytes: Uint8Array, offset: number, length: number, call: number): number {
+		const { buffer } = this.writes.answers.responder;
+		copy(buffer, 0, bytes, offset, length);
+		const end = this.endTag(buffer, length);
+		const reason = this.raft.propose(ENTRY_COMMAND, buffer, 0, end, call);
+		if (reason === DONE) this.raft.tagProposal(end - length);
+		return reason;
+	}
+
+	/** Writes the kind at `bytes[at]`, if the level has kinds. @returns the offset after the tag */
+	private endTag(bytes: Uint8Array, at: number): number {
+		const { kind } = this.machine;
+		return kind === 0 || this.raft.configuration.level < KINDS_LEVEL ? at : writeKind(bytes, at, kind);
 	}
 
 	/** Answers a copy of the session's last command. */
@@ -187,6 +218,7 @@ export class CommandFilter {
 		session.createRevision = reply.createRevision;
 		session.modRevision = reply.modRevision;
 		session.version = reply.version;
+		if (session.answer && reply.answer) copy(session.answer, 0, reply.answer, 0, session.answer.length);
 		session.lastIndex = session.session = index;
 		return session;
 	}

@@ -8,7 +8,7 @@ import { copy, crc32c } from "../../bytes.ts";
 import { Configuration, NOBODY } from "../../configuration.ts";
 import { ENTRY_HEADER_BYTES } from "../../entry.ts";
 import type { Journal } from "../../journal/journal.ts";
-import { levelOf } from "../../level.ts";
+import { KINDS_LEVEL, levelOf } from "../../level.ts";
 import { MOVING_SLOTS_LEVEL } from "../../raft/data/levels.ts";
 import type { Message } from "../../raft/data/messages.ts";
 import { STORAGE_RESERVE_BYTES } from "../../raft/data/proposals.ts";
@@ -100,6 +100,8 @@ export class Snapshots {
 	loader: StateLoader | null = null;
 	/** Only with a state machine of one's own. */
 	declare private stateSize?: StateSize;
+	/** Only with such a state machine: true from the raise to KINDS_LEVEL until a snapshot names the kind of the old state. */
+	declare private isKindDue?: boolean;
 
 	/** @param configuration the one in the snapshot that the node starts from */
 	constructor(member: SnapshotParts, configuration: Configuration) {
@@ -120,6 +122,8 @@ export class Snapshots {
 	/** As `SnapshotProgress.takeConfiguration`. */
 	takeConfiguration(bytes: Uint8Array, offset: number, length: number): void {
 		assert(length <= this.configuration.length, "the configuration has too many members");
+		if (this.stateSize && levelOf(this.configuration, 0) < KINDS_LEVEL)
+			this.isKindDue = levelOf(bytes, offset) >= KINDS_LEVEL;
 		copy(this.configuration, 0, bytes, offset, length);
 		this.configurationLength = length;
 		this.followLevel();
@@ -179,7 +183,8 @@ export class Snapshots {
 		const hasManyTerms = raft.log.terms.count > this.termRunsMost;
 		// Take snapshots just to shorten the boot only if the slots move. Slots at a fixed offset would wear out.
 		const delaysBoot = applier.replayWork > this.storage.replayWorkMax && this.journal.slotsMove;
-		const isWanted = isCrowded || delaysBoot || behind >= raft.limits.snapshotEvery;
+		const isWanted =
+			isCrowded || delaysBoot || (machine.kind !== 0 && this.isKindDue) || behind >= raft.limits.snapshotEvery;
 		this.waiting = false;
 		if (isFull || hasManyTerms || (isWanted && !applier.isReplaying)) {
 			// Even if nothing was applied since the last snapshot, one more frees the entries that the log keeps for the
@@ -244,6 +249,7 @@ export class Snapshots {
 		this.writing = true;
 		applier.replayWork = 0;
 		applier.review();
+		if (this.isKindDue) this.isKindDue = false;
 		this.writer.first = hello.first;
 		this.writer.begin(this.term, this.configuration, 0, this.configurationLength);
 		this.journal.beginSnapshot(this.index, this.term);

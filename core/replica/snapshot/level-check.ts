@@ -10,7 +10,7 @@ import { LEVEL_NOT_SPOKEN, MEMBER_LIMIT, OTHER_LIMITS, READY, SNAPSHOT_DAMAGED }
 import { type Limits, limitsFingerprint } from "../../limits.ts";
 import { type Build, LEVELS_AHEAD, speaks } from "../../raft/data/levels.ts";
 import { ConfigurationCodec } from "../../wire/configuration.ts";
-import { HEADER_BYTES_MAX, SNAPSHOT_VERSION, SnapshotHead } from "./head.ts";
+import { HEADER_BYTES_MAX, SNAPSHOT_WITH_KIND, SnapshotHead } from "./head.ts";
 
 /**
  * Room for the members of any build's configuration, so that too many members are not mistaken for a newer cluster
@@ -58,7 +58,7 @@ export function isFromLaterBuild(
 	if (judgeSnapshot(bytes, offset, length, limits, build) !== LEVEL_NOT_SPOKEN) return false;
 	// The first byte is the head of a CBOR array, the second is the version: an integer below 24 is its own byte.
 	const version = length > 1 && bytes[offset] >= 0x80 && bytes[offset] < 0x98 ? bytes[offset + 1] : 0;
-	if (version > SNAPSHOT_VERSION) return version < 24;
+	if (version > SNAPSHOT_WITH_KIND) return version < 24;
 	const head = new SnapshotHead();
 	const configuration = new Configuration(ANY_MEMBERS);
 	if (!head.read(bytes, offset, offset + length)) return false;

@@ -11,9 +11,11 @@ import {
 	HEADER_LIMITS,
 	HEADER_STATE,
 	HEADER_TERM,
-	SNAPSHOT_VERSION,
+	SNAPSHOT_WITH_KIND,
 	SNAPSHOT_WITHHELD,
+	versionOf,
 } from "./head.ts";
+import { KIND_BYTES, readKind } from "./kind.ts";
 
 /** Returned by `SnapshotReader.take` if the stream is not a snapshot, or not one for this node. */
 const SNAPSHOT_INVALID = -1;
@@ -101,7 +103,7 @@ export class SnapshotReader {
 	private readHead(bytes: Uint8Array, at: number, end: number): number {
 		const { isWitness, numbers, state } = this;
 		const after = readArray(bytes, at, end, this.row, 0, HEADER_INTEGERS, 1, this.widths, 0);
-		if (after < 0 || numbers[0] !== (isWitness ? SNAPSHOT_WITHHELD : SNAPSHOT_VERSION)) return -1;
+		if (after < 0) return -1;
 		this.index = numbers[HEADER_INDEX];
 		this.term = numbers[HEADER_TERM];
 		this.first = numbers[HEADER_FIRST];
@@ -109,6 +111,10 @@ export class SnapshotReader {
 		this.configurationLength = numbers[HEADER_INTEGERS + 1];
 		if (numbers[HEADER_LIMITS] !== this.limits || this.configurationLength > CONFIGURATION_BYTES_MAX) return -1;
 		this.hasState = !isWitness && this.index > 0;
+		const kind = this.hasState ? this.machine.kind : 0;
+		if (numbers[0] !== (isWitness ? SNAPSHOT_WITHHELD : versionOf(kind, bytes, configuration))) return -1;
+		const hasKind = numbers[0] === SNAPSHOT_WITH_KIND;
+		if (hasKind && (after + KIND_BYTES > end || readKind(bytes, after) !== kind)) return -1;
 		if (this.hasState) {
 			if (!this.machine.beginReading(this.isLoading, state, this.index)) return -1;
 		} else {
@@ -116,6 +122,6 @@ export class SnapshotReader {
 		}
 		copy(this.configuration, 0, bytes, configuration, this.configurationLength);
 		if (this.isLoading) this.machine.followLevel?.(bytes, configuration, this.configurationLength);
-		return after;
+		return hasKind ? after + KIND_BYTES : after;
 	}
 }

@@ -12,9 +12,11 @@ import {
 	HEADER_LIMITS,
 	HEADER_STATE,
 	HEADER_TERM,
-	SNAPSHOT_VERSION,
+	SNAPSHOT_WITH_KIND,
 	SNAPSHOT_WITHHELD,
+	versionOf,
 } from "./head.ts";
+import { KIND_BYTES, writeKind } from "./kind.ts";
 
 /**
  * Writes the snapshot of a state machine, slice by slice. No entry may be applied between `begin` and the first slice.
@@ -66,13 +68,15 @@ export class SnapshotWriter {
 		this.configurationOffset = offset;
 		this.configurationLength = length;
 		this.index = machine.appliedIndex;
+		this.hasState = !this.isWitness && this.index > 0;
 		numbers.fill(0);
-		numbers[0] = this.isWitness ? SNAPSHOT_WITHHELD : SNAPSHOT_VERSION;
+		numbers[0] = this.isWitness
+			? SNAPSHOT_WITHHELD
+			: versionOf(this.hasState ? machine.kind : 0, configuration, offset);
 		numbers[HEADER_INDEX] = this.index;
 		numbers[HEADER_TERM] = term;
 		numbers[HEADER_LIMITS] = this.limits;
 		numbers[HEADER_FIRST] = this.first;
-		this.hasState = !this.isWitness && this.index > 0;
 		if (this.hasState) machine.beginWriting(this.state);
 		this.done = false;
 		this.hash = 0;
@@ -103,6 +107,9 @@ export class SnapshotWriter {
 		const at = writeArray(target, offset, limit, this.row, 0, HEADER_INTEGERS, 1, configurationLength);
 		assert(at > 0, "a slice is too small for an item");
 		copy(target, at, this.configuration, this.configurationOffset, configurationLength);
-		return at + configurationLength;
+		const end = at + configurationLength;
+		if (this.numbers[0] !== SNAPSHOT_WITH_KIND) return end;
+		assert(end + KIND_BYTES <= limit, "a slice is too small for an item");
+		return writeKind(target, end, this.machine.kind);
 	}
 }

@@ -7,6 +7,13 @@
  */
 import { existsSync, statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
+import { parse } from "@babel/parser";
+import {
+	type ExportDefaultDeclaration,
+	type FunctionDeclaration,
+	getOuterBindingIdentifiers,
+	isDeclaration,
+} from "@babel/types";
 import { type BuildFailure, build, formatMessagesSync } from "esbuild";
 import { Refusal } from "../../../platform/node/refusal.ts";
 import { BOARD_MODULES, bootOf, driversBeside, resolving } from "../board-modules.ts";
@@ -24,6 +31,13 @@ function refusalOf(file: string, { errors }: BuildFailure): Refusal {
 		? `An emulated board has the modules ${BOARD_MODULES.join(", ")}, and your own files. Import only those`
 		: "Correct the program";
 	return new Refusal("BAD_PROGRAM", `${file} does not compile.\n${told.join("\n")}\n${advice}, and repeat the command`);
+}
+
+/** @returns how many names a bundle declares at its top level. */
+export function namesIn(code: string): number {
+	const [exported] = parse(code, { sourceType: "module" }).program.body as ExportDefaultDeclaration[];
+	const declarations = (exported.declaration as FunctionDeclaration).body.body.filter((each) => isDeclaration(each));
+	return declarations.flatMap((each) => Object.keys(getOuterBindingIdentifiers(each))).length;
 }
 
 /** @param file the program's main module @throws Refusal NO_PROGRAM, BAD_PROGRAM */

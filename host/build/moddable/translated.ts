@@ -51,7 +51,8 @@ function byName({ modules }: Contents): Plugin {
 }
 
 /** The modules that run only with a state machine of one's own. */
-const OWN_MACHINE = /\/(core|application)\/.*\/(command-filter|own-machine|own-queries|state-size)\.ts$/;
+const OWN_MACHINE =
+	/\/(core|application)\/.*\/(command-filter|described-machine|machine-copy|own-machine|own-queries|state-size)\.ts$/;
 
 /** Empties those modules. The bundler then drops what only they need. */
 const STORE_ONLY: Plugin = {
@@ -179,7 +180,7 @@ export async function writeModules(folder: string, contents: Contents, program: 
 	const words = outside.flatMap((each) => [...each.words]);
 	const overrides = outside.flatMap((each) => each.overrides);
 	// A program that imports from the core holds its objects, and may call their methods by computed names.
-	const hasCore = Object.keys(modules).some((name) => /^(core|application|platform)\//.test(name));
+	const hasCore = Object.keys(modules).some((name) => /^((core|application|platform)\/|balsa\/core$)/.test(name));
 	const isInner = (file: string) => !hasCore && INNER.some((pattern) => pattern.test(file));
 	const natives = translateToNatives(bundled, chooses, isPreloaded, words, isInner);
 	const { c, code } = natives.withFewerNames();
@@ -204,7 +205,8 @@ export async function writeModules(folder: string, contents: Contents, program: 
 /** @returns false if no module of the program defines a state machine, passes one to `Cluster`, or sends it commands */
 function mayHaveMachine(contents: Contents): boolean {
 	return outsideOf(contents).some(
-		({ hasComputed, words }) => hasComputed || ["writeItems", "machine", "propose"].some((word) => words.has(word)),
+		({ hasComputed, words }) =>
+			hasComputed || ["writeItems", "defineMachine", "machine", "propose"].some((word) => words.has(word)),
 	);
 }
 

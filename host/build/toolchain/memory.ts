@@ -53,10 +53,7 @@ export function machineStackBytes({ nativeStack }: Creation): number {
 	return nativeStack || 10_240;
 }
 
-/**
- * A chip has the SDK's classes in flash. An emulated board has its simulated ones in RAM, and each name at their top level
- * takes a slot of the stack while the program starts.
- */
+/** A chip has the SDK's classes in flash, and in C. An emulated board has its simulated ones in RAM, and in JavaScript. */
 const SIMULATED_HARDWARE = { slots: 2_560, chunkBytes: 16_384, stackSlots: 320 };
 
 /** The event loop of a chip is in C. */
@@ -72,9 +69,18 @@ export function storeMemory(creation: Creation): EngineMemory {
 	return memoryOf(creation, STAND_INS);
 }
 
-/** @returns the memory that an application has on an ESP32, and room for the simulated hardware */
-export function applicationMemory(creation: Creation): EngineMemory {
-	return memoryOf(creation, SIMULATED_HARDWARE);
+/**
+ * @param names at the top level of the program's bundle. A chip has them in separate modules, which are mostly preloaded
+ * @returns the memory that an application has on an ESP32, and room for the simulated hardware and for those names
+ */
+export function applicationMemory(creation: Creation, names: number): EngineMemory {
+	const { chunkBytes, slots, stackSlots } = SIMULATED_HARDWARE;
+	// The bundle is an async function. XS saves its variables in a chunk, and runs it on top of the frame of its call.
+	return memoryOf(creation, {
+		slots: slots + names,
+		chunkBytes: chunkBytes + names * SLOT_BYTES,
+		stackSlots: stackSlots + 2 * names,
+	});
 }
 
 /** For tests and benchmarks that run several nodes at once: an emulated board has room for them, an ESP32 does not. */

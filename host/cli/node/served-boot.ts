@@ -4,6 +4,7 @@ import { Cluster } from "../../../application/cluster.ts";
 import { type ClusterOptions, checkClusterOptions } from "../../../application/options.ts";
 import * as recipes from "../../../application/recipes/all.ts";
 import { ClusterError } from "../../../application/runtime/errors.ts";
+import * as machineModule from "../../../core/define-machine.ts";
 import { Supervisor } from "../../../firmware/application/supervisor.ts";
 import type { TextStore } from "../../../firmware/board/settings.ts";
 import { framesOf, messageOf } from "../../../firmware/board/text.ts";
@@ -96,7 +97,16 @@ export class Boot {
 	async #run(Own: new () => Cluster): Promise<{ result: unknown }> {
 		const { output, program } = this.#board;
 		const [timers, wiring] = [this.#timers, this.#wiring];
-		const modules = provided({ Cluster: Own, ClusterError, recipes, sendAlerts, servePage, timers, wiring });
+		const modules = provided({
+			Cluster: Own,
+			ClusterError,
+			machine: machineModule,
+			recipes,
+			sendAlerts,
+			servePage,
+			timers,
+			wiring,
+		});
 		const trace = (...texts: unknown[]) => output.out(program.locate(texts.join("")));
 		try {
 			const { result } = await program.run(modules, { __proto__: null, trace, globalThis: Object.create(globalThis) });

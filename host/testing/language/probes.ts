@@ -36,7 +36,7 @@ export interface Probed {
 type Insertion = readonly [offset: number | null | undefined, text: string];
 
 const BUFFER = /^(ArrayBuffer|(Big)?(Int|Uint|Float)\d+(Clamped)?Array)$/;
-const WRITE = /^(put|transaction|propose)$/;
+const WRITE = /^(put|transaction|propose|submit)$/;
 /** The assignments that are likely to hide a property of a prototype. Probing all would slow a test down. */
 const HIDING = /^[\w$]+\.((name|message|constructor|toString|valueOf) = |[\w$]+ = .*(\.bind\(|=>|function))/;
 

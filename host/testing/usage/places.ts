@@ -43,7 +43,7 @@ function reasonOf(verb: string, given: unknown[]): number {
 	const changes = Object(given[0]);
 	const stores = ["transaction", "finish"].includes(verb) && (changes.put ?? changes.add);
 	if (stores || ["put", "add", "update", "push", "flush"].includes(verb)) return NO_SPACE;
-	if (["read", "query", "delete", "transaction", "propose", "set"].includes(verb)) return NO_LEADER;
+	if (["read", "query", "delete", "transaction", "propose", "submit", "set"].includes(verb)) return NO_LEADER;
 	return Number.isFinite(Object(given.at(-1)).timeoutMs) ? TIMEOUT : DONE;
 }
 
@@ -85,7 +85,7 @@ export function reportCalls(Cluster: { prototype: unknown }, all: typeof recipes
 			return super.work(told as never, ...(rest as []));
 		}
 	}
-	reporting(Cluster.prototype, onCall, "put", "delete", "transaction", "propose", "read", "query", "ready");
+	reporting(Cluster.prototype, onCall, "put", "delete", "transaction", "propose", "submit", "read", "query", "ready");
 	reporting(Reporting.prototype, onCall, "push", "retry", "take");
 	Object.assign(reporting(all, onCall, "add", "update"), {
 		pulseCounter: (...given: Parameters<typeof pulseCounter>) => reporting(pulseCounter(...given), onCall, "flush"),

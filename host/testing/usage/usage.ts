@@ -82,7 +82,8 @@ export class Usage {
 	/** The first two parameters are those of `Observer.onWrite`. */
 	noteWrite(call: string, outcome: string, nowMs: number): void {
 		if (outcome === "") this.writes++;
-		if (outcome === "NO_SPACE")
+		// A state machine of one's own refuses by its own rules.
+		if (outcome === "NO_SPACE" && call !== "submit")
 			this.warn("a write has failed, because the store or a queue is full. Remove what is old");
 		if (outcome !== "done") return;
 		this.applied.own++;

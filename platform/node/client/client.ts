@@ -209,7 +209,7 @@ export class BalsaClient {
 
 	/**
 	 * Sends a command to a cluster with a state machine of your own (docs/state-machine.md), which gets it once. The
-	 * answer has the reason of its reply. `get` asks that state machine a question.
+	 * answer has the reason of its reply, and as `value` what `apply` of `defineMachine` has written. `get` asks that state machine a question.
 	 */
 	async propose(command: Data, timeoutMs?: number): Promise<Answer> {
 		const bytes = bytesOf(command, "command");

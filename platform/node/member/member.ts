@@ -10,6 +10,7 @@ import { join } from "node:path";
 import { performance } from "node:perf_hooks";
 import { setTimeout as sleep } from "node:timers/promises";
 import { NOBODY } from "../../../core/configuration.ts";
+import type { MachineDescription } from "../../../core/define-machine.ts";
 import { EVENT_STATE_SIZE } from "../../../core/events.ts";
 import type { Identity } from "../../../core/journal/identity.ts";
 import { statusName } from "../../../core/journal/status.ts";
@@ -50,7 +51,7 @@ export interface MemberOptions {
 	/** When given, the flash must belong to this cluster. */
 	readonly clusterId?: ClusterId;
 	/** What the members replicate, in its state before the first command; by default the key-value store. */
-	readonly machine?: StateMachine;
+	readonly machine?: MachineDescription | StateMachine;
 	readonly trace?: Trace;
 	/** @internal For the module `balsa`, which shares the member's socket and gets a turn after each of the member's. */
 	readonly guest?: Pick<NodePorts, "program" | "jobs"> & { share(network: Network): Network; turn(): void };

@@ -8,6 +8,7 @@ import {
 	LOG_GAP,
 	MEMBER_LIMIT,
 	OLD_IMAGE,
+	OTHER_KIND,
 	OTHER_LIMITS,
 	RECORD_DAMAGED,
 	SECTOR_DAMAGED,
@@ -48,6 +49,8 @@ const ADVICE: { readonly [status: number]: string } = Object.freeze({
 	[LEVEL_NOT_SPOKEN]: "this version does not speak the cluster's level: run a later one",
 	[OTHER_LIMITS]:
 		"this build has other limits than the one that wrote this flash: run a build with the limits of the others",
+	[OTHER_KIND]:
+		"a state machine with another `kind` or `stateBytes` wrote this flash, and nothing is lost: run the program that wrote it (docs/state-machine.md#changing-a-state-machine)",
 	[STARTING]: "it is reading its flash, which takes some seconds: ask again",
 	[MEMBER_LIMIT]: "the cluster has more members than this build holds: remove one, or run a build with larger limits",
 });

@@ -53,9 +53,17 @@ const ofTesting = {
 // The entries share their modules, so a class is the same from each of them.
 const { outputFiles } = await build({
 	...FOR_NODE,
-	entryPoints: ["alerts", "application", "application-recipes", "client", "core", "node", "page", "testing"].map(
-		(name) => `host/exports/${name}.ts`,
-	),
+	entryPoints: [
+		"alerts",
+		"application",
+		"application-recipes",
+		"client",
+		"core",
+		"machine",
+		"node",
+		"page",
+		"testing",
+	].map((name) => `host/exports/${name}.ts`),
 	absWorkingDir: ROOT,
 	outbase: ROOT,
 	outdir: FOLDER,

@@ -9,6 +9,8 @@ import { writeSensorProject } from "../sensors-page.ts";
 export const NEW: Readonly<Record<string, string[]>> = {
 	"new-javascript": [],
 	"new-typescript": ["--typescript"],
+	"new-machine-javascript": ["--machine"],
+	"new-machine-typescript": ["--machine", "--typescript"],
 	"new-site-javascript": ["--site"],
 	"new-site-typescript": ["--site", "--typescript"],
 };

@@ -9,7 +9,7 @@ import { publicModules } from "./public-modules.ts";
 import { type Declaration, exportsOf, lookUp, moduleAt, type Source, sourceOf, summaryOf } from "./source.ts";
 
 /** The entries that a program for boards uses. They share api.md, and each other entry has a page of its own. */
-const MAIN_ENTRIES = ["balsa", "balsa/alerts", "balsa/page", "balsa/recipes", "balsa/testing"];
+const MAIN_ENTRIES = ["balsa", "balsa/alerts", "balsa/machine", "balsa/page", "balsa/recipes", "balsa/testing"];
 /** The name under which programs import the default export of `balsa`. */
 const DEFAULT_NAME = "Cluster";
 const MODDABLE_PAGE = "api-moddable.md";

@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Configuration, ROLE_VOTER } from "../../../core/configuration.ts";
+import type { MachineDescription } from "../../../core/define-machine.ts";
 import type { Secrets } from "../../../core/journal/secret.ts";
 import { HIGHEST_LEVEL } from "../../../core/level.ts";
 import type { StateMachine } from "../../../core/state-machine.ts";
@@ -119,7 +120,7 @@ export class HostCluster {
 	}
 
 	/** The node knows its own address; the configuration tells those of the others. */
-	async boot(id: number, machine?: StateMachine): Promise<void> {
+	async boot(id: number, machine?: MachineDescription | StateMachine): Promise<void> {
 		const peers = [this.endpoint(id)];
 		this.members.set(id, await BalsaMember.open({ id, peers, data: this.folder, ...(machine && { machine }) }));
 	}

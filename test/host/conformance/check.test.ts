@@ -1,9 +1,11 @@
 import assert from "node:assert/strict";
-import { Counter } from "../../../examples/counter.ts";
-import { stateLimitBytes } from "../../../host/conformance/check.ts";
+import type { MachineDescription } from "../../../core/define-machine.ts";
+import { stateLimitBytes } from "../../../core/replica/described-machine.ts";
 import { PROFILE_A, PROFILE_F, PROFILE_L, PROFILE_M, PROFILE_S } from "../../../host/exports/core.ts";
 import { checkStateMachine, type StateMachineOptions } from "../../../host/exports/testing.ts";
+import { ImageFlash } from "../../../platform/node/member/image.ts";
 import { blocksOf, page } from "../../docs/references.ts";
+import { ticketsOf } from "../../docs/tickets.ts";
 import { Tape } from "./tape.ts";
 
 const TAPE: StateMachineOptions = {
@@ -17,14 +19,34 @@ describe("checkStateMachine", () => {
 		assert.deepEqual(checkStateMachine(TAPE), { stateBytes: 3000, limitBytes: 23_881 }));
 
 	it("passes the example of the manual", () => {
-		const code = blocksOf("docs/state-machine.md", /checkStateMachine/)[0].replace(/^import .*/gm, "");
-		const example = new Function("checkStateMachine", "PROFILE_A", "Counter", `${code} return stateBytes;`);
-		assert.equal(example(checkStateMachine, PROFILE_A, Counter), 32);
+		const code = blocksOf("docs/state-machine.md", /checkStateMachine/)[0].replace(/^import .*\n+/gm, "");
+		const example = new Function("checkStateMachine", "tickets", `return ${code}`);
+		assert.deepEqual(example(checkStateMachine, ticketsOf("docs/state-machine.md")), {
+			stateBytes: 64,
+			limitBytes: 23_881,
+		});
 	});
+
+	const described: [RegExp, MachineDescription["apply"]][] = [
+		[/never with an exception.*outside the bounds/, (state, command) => state.setUint8(command.getUint8(0), 1)],
+		[
+			/write a result into `answer`/,
+			(state, command) => {
+				state.setUint8(0, command.getUint8(0));
+				return command.getUint8(0);
+			},
+		],
+		[/hashes differ/, (state) => state.setFloat64(0, Math.random())],
+	];
+	for (const [message, apply] of described)
+		it(`names a mistake of a described machine: ${message.source}`, () => {
+			const machine = { kind: 1, stateBytes: 8, commandBytes: 1, apply };
+			assert.throws(() => checkStateMachine({ machine, command: (random) => Uint8Array.of(random(8)) }), message);
+		});
 
 	it("has the limits that the manual states", () => {
 		const limits = [PROFILE_S, PROFILE_A, PROFILE_M, PROFILE_L].map((each) =>
-			stateLimitBytes(each).toLocaleString("en"),
+			stateLimitBytes(new ImageFlash(), each).toLocaleString("en"),
 		);
 		assert.ok(page("state-machine.md").includes(`| ${limits.join(" | ")} |`), limits.join(" | "));
 	});

@@ -11,6 +11,7 @@ const FOLDERS = [
 	"test/host/cli/flash-images",
 	"test/stored/backups",
 	"test/stored/emulated",
+	"test/stored/level-10",
 	...Golden.all().map(({ name }) => `test/stored/${name}`),
 ];
 

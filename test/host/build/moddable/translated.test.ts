@@ -108,6 +108,18 @@ describe("the modules of an image", () => {
 		assert.ok(await hasFilter('import Cluster from "balsa"; new Cluster({ machine: new Counter() });'));
 	});
 
+	it("are compact for a state machine in TypeScript, which imports balsa/core and balsa/machine", async () => {
+		const files = {
+			"counter.ts": readFileSync(join(ROOT, "examples/counter.ts"), "utf8"),
+			"tickets.ts": readFileSync(join(ROOT, "examples/tickets/tickets.js"), "utf8"),
+		};
+		const path = project(files);
+		assert.equal(findObstacle(readManifest(path, TARGET)), undefined);
+		const { manifest } = await translate(path, TARGET, join(folder, "out"));
+		const loaded = loadedBy({ ...manifest, first: "counter", preload: ["tickets"] });
+		for (const name of ["balsa/core", "balsa/machine"]) assert.match(`${loaded.get(name)?.code}`, /balsa-bundle/);
+	});
+
 	it("lack the site's list of problems if the program has only plain alarms", async () => {
 		const hasList = async (options: string) => {
 			const main = `import { alarm } from "balsa/recipes"; alarm(cluster, "door", "open", ${options});`;

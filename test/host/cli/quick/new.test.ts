@@ -78,8 +78,20 @@ describe("balsa new", () => {
 		const options = (await runCommand(["new", "--help"])).out.match(/(?<=^ {2})--\w+/gm) ?? [];
 		const all = options
 			.sort()
-			.reduce((lines, word) => lines.flatMap((line) => [line, [...line, word]]), [[]] as string[][]);
+			.reduce((lines, word) => lines.flatMap((line) => [line, [...line, word]]), [[]] as string[][])
+			.filter((line) => !(line.includes("--machine") && line.includes("--site")));
 		assert.deepEqual(Object.values(NEW).sort(), all.sort());
+	});
+
+	it("writes a state machine whose files import each other, and refuses it for a whole site", async () => {
+		scratch.write(`balsa-${VERSION}.tgz`, "existing");
+		assert.match((await runCommand(["new", scratch.folder, "--machine", "--site"])).error, /cannot be used with/);
+		const { out } = await runCommand(["new", scratch.folder, "--machine", "--typescript"]);
+		assert.match(
+			out,
+			/^wrote main.ts, tickets.ts, main.test.mjs, client.mjs, manifest.json, .*node client.mjs draw\n$/s,
+		);
+		for (const file of ["main.ts", "main.test.mjs", "client.mjs"]) assert.match(read(file), /from "\.\/tickets\.ts"/);
 	});
 
 	it("writes no main.ts beside a main.js", async () => {

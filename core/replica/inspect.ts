@@ -1,6 +1,6 @@
-/** What a program with its own `Replica` needs to know of it. These are no methods, so that no firmware grows by them. */
-import { Configuration, NOBODY } from "../../core/configuration.ts";
-import type { Replica } from "../../core/replica/replica.ts";
+/** What a program with its own `Replica` needs to know of it. These are no methods, so that a compact image can leave them out. */
+import { Configuration, NOBODY } from "../configuration.ts";
+import type { Replica } from "./replica.ts";
 
 /**
  * Says who leads, as far as this node knows. After a leader's death, the others name it until their election timeout.

@@ -1,0 +1,27 @@
+/** The module `balsa/core`, as every platform has it. Node.js adds `LsmReplica`, which a chip has only with profile F. */
+export { crc32c } from "../bytes.ts";
+export { Client } from "../client/client.ts";
+export { propose } from "../client/commands.ts";
+export type { ClientLimits } from "../client/limits.ts";
+export * from "../client/optimistic.ts";
+export * from "../client/recipes/all.ts";
+export { CallPromises } from "../client/recipes/call-promises.ts";
+export type { CallAnswer, Driver, Verb } from "../client/recipes/driver.ts";
+export * from "../client/store-calls.ts";
+export { TransactionBuilder } from "../client/transaction-builder.ts";
+export * from "../configuration.ts";
+export { ENTRY_COMMAND } from "../entry.ts";
+export { READY, STARTING } from "../journal/status.ts";
+export * from "../limits.ts";
+export type * from "../ports.ts";
+export * from "../program.ts";
+export { COUNT_ONLY, KEYS_ONLY } from "../range-flags.ts";
+export * from "../reasons.ts";
+export { formatNode, joiningConfiguration } from "../replica/format.ts";
+export { configurationOf, leaderOf } from "../replica/inspect.ts";
+export type * from "../replica/node-ports.ts";
+export { readSurvivor } from "../replica/recover.ts";
+export { Replica } from "../replica/replica.ts";
+export { Reply } from "../reply.ts";
+export { STATE_INTEGERS, type StateMachine } from "../state-machine.ts";
+export { BODY_OFFSET } from "../wire/frame.ts";

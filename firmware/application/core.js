@@ -1,0 +1,2 @@
+/** The module "balsa/core" on an ESP32. That name is in no folder, so its imports cannot be relative. */
+export * from "core/exports/core";
