@@ -151,6 +151,8 @@ describe("the messages to the owner", () => {
 		const program = { alerts: { remindMinutes: 4 }, entities: {} };
 		const { alarm, ask, boards, messages, page, posted, sendersListed, site, taken, tokens } = await start({}, program);
 		await sendersListed();
+		// Each sender looks at that list once a second.
+		await boards.advance(1000);
 		const last = boards.all[2];
 		async function restartAll(laterMs: number): Promise<void> {
 			for (const board of boards.all) {

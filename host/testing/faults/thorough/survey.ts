@@ -10,6 +10,8 @@ import { cycleMsOf, quiet, type Trials } from "./trial.ts";
 
 /** Boards that take turns have each had one by then. */
 const SURVEY_MS_MIN = 300_000;
+/** A board that has begun some work has told the others by then. */
+const BEGUN_MS = 1000;
 
 /** A time in which one board does one piece of work. */
 export interface Stint {
@@ -46,7 +48,7 @@ export interface Survey {
 	readonly digitals: ReadonlySet<number>;
 	/** For each piece of work, its longest stint. A holder's comes first, and then one whose end is known. */
 	readonly stints: readonly Stint[];
-	/** The first time at which the most work goes on. */
+	/** When the most work has first gone on for `BEGUN_MS`, or else its last moment. */
 	readonly busiestMs: number;
 }
 
@@ -90,7 +92,7 @@ export async function survey(trials: Trials, { options, stage: first }: Outcome)
 	const awaited = new Set(
 		[...first.boards.usage.outputs].flatMap(([pin, one]) => (one.hasChanged ? `pin ${pin} is 1` : [])),
 	);
-	const busiest = { count: 0, atMs: 0 };
+	const busiest = { count: 0, atMs: 0, untilMs: 0 };
 	const [starts, analogs, digitals] = [[] as Start[], new Map<number, Analog>(), new Set<number>()];
 	let current: Stint[] = [];
 	function look(stage: Stage): boolean {
@@ -109,7 +111,9 @@ export async function survey(trials: Trials, { options, stage: first }: Outcome)
 			awaited.delete(stint.work);
 		}
 		const count = stage.boards.all.flatMap((board) => stage.states.activePins(board)).length;
-		if (count > busiest.count) Object.assign(busiest, { count, atMs: nowMs });
+		if (count > busiest.count) Object.assign(busiest, { count, untilMs: nowMs + BEGUN_MS });
+		if (count < busiest.count) busiest.untilMs = 0;
+		if (nowMs <= busiest.untilMs) busiest.atMs = nowMs;
 		noteStarts(stage, starts);
 		return awaited.size === 0 && nowMs > SURVEY_MS_MIN;
 	}
