@@ -212,7 +212,12 @@ describe("tryFaults", () => {
 		});
 		const seen = new Set<string>();
 		const log = (line: string) => line.includes("> ") && seen.add(line.split("> ")[1]);
-		await tried(`${PUMP} trace("> ", Time.ticks < 5000, " ", Date.now() < 5000, "\\n");`, { seeds: 4, ticks: 7, date: 9, log });
+		await tried(`${PUMP} trace("> ", Time.ticks < 5000, " ", Date.now() < 5000, "\\n");`, {
+			seeds: 4,
+			ticks: 7,
+			date: 9,
+			log,
+		});
 		assert.deepEqual([...seen], ["true true"]);
 	});
 });
