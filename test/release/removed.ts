@@ -8,5 +8,7 @@ export const WITH_UPGRADE_STEP: Readonly<Record<string, RegExp>> = {
 /** By what it was. The user docs of the previous release did not show it. */
 export const NEVER_SHOWN: Readonly<Record<string, RegExp>> = {
 	"the timers of the stand-in for `System`": /^type balsa\/testing .*\.platform\.programTimers\b/,
+	"the harness's probes of endless loops, and its hook for writes":
+		/^type balsa\/testing .*\b(hooks\.onPlace|monitor\.left|usage\.(ended|noteLeft|noteUncaught))\b/,
 	"a Leadership of one's own, which `transaction` has always refused": /^type balsa Leadership\.isRunning is new/,
 };
