@@ -198,7 +198,6 @@ export class Board implements Connections {
 		});
 		chip.name = bench.chipName;
 		chip.onOutput = (bytes) => this.#print(bytes.toString());
-		chip.callbackCount = () => this.#wiring.callbackCount;
 		chip.onOverdue = () =>
 			bench.usage.warn(
 				"a board restarts, because Timer.delay has made an onStop overdue. Block for less than a second",

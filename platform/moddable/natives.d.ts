@@ -29,8 +29,6 @@ export function outputsRestartAt(atMs: number): void;
 export function heapUsedBytes(): number;
 /** @returns bytes of both pools of XS */
 export function heapBytes(): number;
-/** @returns how many timers, inputs and sockets may still call JavaScript; NaN with an SDK that Balsa does not know */
-export function callbackCount(): number;
 /** Lets XS give the global `abort` each rejection that is still uncaught at the third call (../native/rejections.h). */
 export function lookForRejections(): void;
 

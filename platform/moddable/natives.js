@@ -19,7 +19,6 @@ export function outputsRestartAt(atMs) @ "xs_balsa_outputsRestartAt";
 
 export function heapUsedBytes() @ "xs_balsa_heapUsedBytes";
 export function heapBytes() @ "xs_balsa_heapBytes";
-export function callbackCount() @ "xs_balsa_callbackCount";
 export function lookForRejections() @ "xs_balsa_lookForRejections";
 
 export function consoleOpen() @ "xs_balsa_consoleOpen";

@@ -122,8 +122,6 @@ export class Wiring implements Connections {
 	readonly #receivers = new Map<number, ((bytes: Uint8Array) => void) | null>();
 	/** They are called after each change of a digital input. */
 	readonly listeners = new Set<() => void>();
-	/** How many timers and listeners only simulate hardware, and never call the program. */
-	quietTimers = 0;
 	/** Is called before the program changes the level of a plain pin. */
 	beforeChange: ((number: number) => void) | null = null;
 	/** True while a device gets bytes from a serial port. */
@@ -147,14 +145,8 @@ export class Wiring implements Connections {
 		this.#outputs.clear();
 		this.#jobPins.clear();
 		this.#receivers.clear();
-		this.quietTimers = 0;
 		this.beforeChange = null;
 		this.listeners.clear();
-	}
-
-	/** How many timers and inputs may call JavaScript. */
-	get callbackCount(): number {
-		return this.platform.timers.count - this.quietTimers + this.listeners.size;
 	}
 
 	setPin(number: number, level: number): void {

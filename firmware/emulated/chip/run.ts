@@ -114,7 +114,6 @@ class Run {
 
 const NATIVES: Readonly<Record<string, unknown>> = Object.freeze({
 	milliseconds: () => wiring.clock.nowMs,
-	callbackCount: () => wiring.callbackCount,
 	lookForRejections,
 	restart: () => exit(1),
 	outputOpen(pin: number, offLevel: number) {

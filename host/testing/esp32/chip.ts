@@ -79,8 +79,6 @@ export class Chip {
 	beforeBoot = () => {};
 	/** Is called when the script has blocked for more than a second, and so has made an `onStop` overdue. */
 	onOverdue = () => {};
-	/** Counts the timers and inputs that may call JavaScript. */
-	callbackCount = () => this.timers.count;
 	radio: Radio;
 	private readonly air: Air;
 	private readonly random: Random;
@@ -364,7 +362,8 @@ export class Chip {
 			freeBytes: () => 0,
 			heapUsedBytes: () => 0,
 			heapBytes: () => 0,
-			callbackCount: () => this.callbackCount(),
+			// Only the client firmware of 0.9.0 asks for it, which the tests of an update run on this chip.
+			...{ callbackCount: () => timers.count },
 			// Node.js finds them (../promises.ts).
 			lookForRejections() {},
 			consoleOpen: () => true,

@@ -107,11 +107,6 @@ export function datagramsDropped(cause: number): number {
 
 // Only a firmware with a program calls the rest.
 
-/** The firmware's own timers need no counting, because the supervisor only wants those of the program. */
-export function callbackCount(): number {
-	return wiring.callbackCount;
-}
-
 export function outputOpen(pin: number, offLevel: number): boolean {
 	wiring.openForJob(pin, offLevel);
 	return true;

@@ -44,7 +44,6 @@ export default class PulseCount extends Io {
 		units.open++;
 		take(...this.#pins);
 		wiring.listeners.add(this.#listener);
-		if (!onReadable) wiring.quietTimers++;
 	}
 
 	read(): number {
@@ -84,6 +83,5 @@ export default class PulseCount extends Io {
 		units.open--;
 		giveBack(...this.#pins);
 		wiring.listeners.delete(this.#listener);
-		if (!this.#onReadable) wiring.quietTimers--;
 	}
 }

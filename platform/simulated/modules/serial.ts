@@ -85,7 +85,6 @@ export default class Serial extends Io {
 		this.#byteMs = (1000 * BITS_PER_BYTE) / (baud | 0);
 		this.#timer = wiring.platform.timers.set(() => this.#step(), 0, STEP_MS);
 		if (receive !== undefined) wiring.listenToSerial(this.#port, (bytes) => this.#arrive(bytes));
-		if (!options.onReadable && !options.onWritable) wiring.quietTimers++;
 		if (transmit !== undefined) wiring.beforeChange = (pin) => this.#beforeChange(pin);
 		noteIgnored(options);
 		take(...this.#pins);
@@ -242,7 +241,6 @@ export default class Serial extends Io {
 		if (this.#options.transmit !== undefined) wiring.beforeChange = null;
 		wiring.platform.timers.clear(this.#timer);
 		wiring.listenToSerial(this.#port, null);
-		if (!this.#options.onReadable && !this.#options.onWritable) wiring.quietTimers--;
 		giveBack(...this.#pins);
 	}
 }

@@ -68,15 +68,6 @@ const OUTPUTS: Parts = {
 /** What the SDK makes of `"defines": { "balsa": { "keepPins": [7, 99] } }`. */
 const KEEP_PINS = "-DMODDEF_BALSA_KEEPPINS={7, 99}";
 
-const CALLBACKS: Parts = {
-	sources: [join(DRIVERS, "callbacks.c"), join(HERE, "model/holders.c")],
-	modules: () => [
-		bind(join(DRIVERS, "natives"), "xs_balsa_", /^callback/),
-		bind(join(HERE, "model/holders"), "xs_model_"),
-	],
-	link: [],
-};
-
 const RADIO: Parts = {
 	sources: [join(DRIVERS, "radio.c"), join(HERE, "model/wifi.c"), join(HERE, "model/messages.c")],
 	modules: () => [
@@ -111,7 +102,6 @@ describeXs("the drivers of an ESP32", () => {
 	it("have no data race between the Wi-Fi task and the script", () => run("radio", "thread", RADIO));
 	it("keep a journal through power cuts, and feed the watchdog in a format", () =>
 		run("partition", "address,undefined"));
-	it("count the timers, inputs and sockets that may call the program", () => run("callbacks", "undefined", CALLBACKS));
 	it("lose only a datagram if the cipher finds no memory, and count no garbage as used", () =>
 		run("memory", "undefined", MEMORY));
 	it("switch a job's outputs off at their deadline, and release all outputs at a restart, a boot and an overdue onStop", () =>
