@@ -3,6 +3,7 @@
 /** By a name that its upgrade step in CHANGELOG.md mentions: its lines, as names.test.ts prints them. */
 export const WITH_UPGRADE_STEP: Readonly<Record<string, RegExp>> = {
 	"--level 9": /^command balsa format --level is 9 by default$/,
+	"manifest-io.json": /^include manifest-io\.json$/,
 };
 
 /** By what it was. The user docs of the previous release did not show it. */

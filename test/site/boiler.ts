@@ -6,7 +6,8 @@ export const BAD_MODE = "{";
 /** In °C: the thermostat keeps the water between LOW and HIGH, and the owner complains beyond COLD and HOT. */
 export const [ROOM, COLD, LOW, HIGH, HOT] = [40, 50, 58, 62, 70];
 /** For one degree, with a burner and without one. */
-export const [HEATING_MS, COOLING_MS] = [4000, 10_000];
+export const HEATING_MS = 4000;
+const COOLING_MS = 10_000;
 export const PURGE_MS = 3000;
 
 export const WRITES = ["in each round", "on each change", "with follow", "after a purge"] as const;
