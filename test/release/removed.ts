@@ -11,5 +11,7 @@ export const NEVER_SHOWN: Readonly<Record<string, RegExp>> = {
 	"the timers of the stand-in for `System`": /^type balsa\/testing .*\.platform\.programTimers\b/,
 	"the harness's probes of endless loops, and its hook for writes":
 		/^type balsa\/testing .*\b(hooks\.onPlace|monitor\.left|usage\.(ended|noteLeft|noteUncaught))\b/,
+	"a simulated board's count of timers":
+		/^type balsa\/testing Board(\.wiringOf\(\)|#chip)\.(callbackCount|quietTimers)\b/,
 	"a Leadership of one's own, which `transaction` has always refused": /^type balsa Leadership\.isRunning is new/,
 };
