@@ -19,8 +19,8 @@ export interface Route {
 	readonly hasLeader: boolean;
 	/** Only on a member: since when its node has known no leader, by the host's clock; Infinity while it knows one. */
 	readonly leaderlessSinceMs?: number;
-	/** Only on a member: when its node last learned of another leader. */
-	readonly leaderSinceMs?: number;
+	/** Only on a member: when its node last lost its leader, or learned of another. */
+	readonly changedMs?: number;
 	/** Points the client at the current leader. It is called before each tick of the client. */
 	follow?(): void;
 }

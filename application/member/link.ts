@@ -28,8 +28,7 @@ const OWN_PORT = 1;
 export class Link implements Network {
 	sourceAddress = 0;
 	sourcePort = 0;
-	leaderlessSinceMs = 0;
-	leaderSinceMs = 0;
+	changedMs = 0;
 	/** The client that sends the program's calls; null until this board's node has run. */
 	client: Client | null = null;
 	/** The network driver. The host sets this field before it creates the node. */
@@ -52,6 +51,10 @@ export class Link implements Network {
 		return this.leader !== 0;
 	}
 
+	get leaderlessSinceMs(): number {
+		return this.leader === 0 ? this.changedMs : Infinity;
+	}
+
 	private get member(): Member | null {
 		return this.host.node?.member ?? null;
 	}
@@ -64,11 +67,10 @@ export class Link implements Network {
 		const { member } = this;
 		const before = this.leader;
 		this.leader = member === null || member.raft.leader === NOBODY ? 0 : member.raft.slots.ids[member.raft.leader];
-		if (this.leader !== before) this.leaderlessSinceMs = this.leader === 0 ? this.host.clock.milliseconds() : Infinity;
+		if (this.leader !== before) this.changedMs = Math.floor(this.host.clock.milliseconds());
 		if (member === null) return;
 		this.client ??= this.connect(member);
 		if (this.leader === 0 || this.leader === before) return;
-		this.leaderSinceMs = Math.floor(this.host.clock.milliseconds());
 		this.client.members.ids[0] = this.leader;
 		this.repeat(this.client);
 	}

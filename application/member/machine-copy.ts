@@ -23,7 +23,6 @@ function isWhole({ raft, work }: Member): boolean {
 /** It is an activity of the runtime. */
 export class MachineCopy implements Application {
 	isOver = false;
-	readonly isPassive = true;
 	/** Of the copy. */
 	revision = NONE;
 	/** Only with `defineMachine`, once the board is ready. */

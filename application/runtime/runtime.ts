@@ -55,7 +55,7 @@ export interface Activity {
 /** What restarts the program when it cannot go on (firmware/application/supervisor.ts). */
 export interface Supervision {
 	/** True while the member runs, and the program has not made its `Cluster`. */
-	readonly isAhead: boolean;
+	readonly isAhead?: boolean;
 	/** The program has got an answer about the store that its board's copy may contradict. */
 	onEarlyRead(): void;
 	/** The promise that the program has got for a call is about to reject. */
@@ -100,7 +100,7 @@ export class Runtime {
 	/** Why the board will restart: for a read without a copy of the store, or for a crash that waits. */
 	restartsFor: "read" | "error" | undefined = undefined;
 	/** The follower whose function is running (job/follower.ts). */
-	follower: { get(key: string, cluster: never): string | undefined } | undefined = undefined;
+	declare follower?: { get(key: string, cluster: never): string | undefined } | undefined;
 	/** Only on a member with a state machine of its own. */
 	declare machineCopy?: MachineCopy;
 	readonly activities: Activity[] = [];

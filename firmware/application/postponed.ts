@@ -22,7 +22,7 @@ export function isOutage(runtime: Runtime, { code, isPassing, startMs = Infinity
 	if (!isPassing && code !== "LEASE_NOT_FOUND") return false;
 	// Calls can pile up before the node has noticed that its leader is gone.
 	const isSilent = runtime.side.termSince(runtime.nowMs - LEADER_SILENCE_MS) < 0;
-	return runtime.isCutOff || isSilent || (runtime.calls.link.leaderSinceMs ?? 0) > startMs;
+	return runtime.isCutOff || isSilent || (runtime.calls.link.changedMs ?? 0) > startMs;
 }
 
 /** A job with `allowManyHoldersAfterMs` is meant to run through such trouble, and a restart would not end the trouble. */

@@ -85,7 +85,7 @@ export class Hello {
 	/** Fingerprint of the cluster's first configuration; 0 while the node waits to be added and has not learned it. */
 	first = 0;
 	/** For a node that waits to be added: the fingerprint of the cluster's limits, once it has found that they differ. */
-	clusterLimits = 0;
+	declare clusterLimits?: number;
 	readonly boots: Boots;
 	/** Datagrams since boot that had a valid tag but were for another receiver. */
 	forOthers = 0;

@@ -14,7 +14,9 @@ import { DEFAULT_PROFILE, type Profile, profileWith } from "../../../platform/no
 
 /** @returns the profile that a member should take. It keeps any but the default, because somebody has chosen that */
 export function wantedProfile({ hello, raft }: Member): Profile | undefined {
-	return raft.isBlank && profileWith(hello.limits) === DEFAULT_PROFILE ? profileWith(hello.clusterLimits) : undefined;
+	return raft.isBlank && profileWith(hello.limits) === DEFAULT_PROFILE
+		? profileWith(hello.clusterLimits ?? 0)
+		: undefined;
 }
 
 /** Formats the flash of such a member again, after it has stopped. Its identity, its role and its keys stay. */

@@ -23,7 +23,8 @@ function answerWith(alarms) {
 }
 
 export default function main() {
-	const cluster = new Cluster();
+	// The peaks depend on which timers coincide. Naming this option starts the program at once, as in the release.
+	const cluster = new Cluster({ radio: undefined });
 	sendAlerts(cluster);
 	servePage(cluster, "pump", { "pump/mode": { type: "switch", on: "auto", off: "off" } });
 	cluster.lead("pump", { allowManyHoldersAfterMs: 15_000 }).output(4, { restMs: 5000 }).write(1);
