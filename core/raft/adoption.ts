@@ -3,8 +3,8 @@
  * frees room, and a snapshot needs a commit. So enough elections without a snapshot fill any table of terms and any
  * flash. Adoption takes no room in either, however often it fails:
  *
- *   leader     1 1 2 3 … 32   a quorum has this log: adopts it, asks    commits it   snapshot   appends its no-op
- *   follower   1 1 2 3 … 32                    adopts it, and says so                snapshot
+ *   leader     1 1 2 3 … 32   a quorum has this log: asks     adopts it, commits it   snapshot   appends its no-op
+ *   follower   1 1 2 3 … 32             adopts it, and says so                       snapshot
  *
  * A node *adopts* the log of the leader of term T, once it holds that log durably, by writing T to its hard state. In
  * elections its log then has the *rank* (T, 0): above every log that ends in an earlier term, and below every log with
@@ -33,6 +33,7 @@ import { ROLE_VOTER } from "../configuration.ts";
 import { ENTRY_HEADER_BYTES, ENTRY_NO_OP } from "../entry.ts";
 import { WITNESS_PEER } from "./data/peer-slots.ts";
 import { isQuorum, quorumValue } from "./data/quorum.ts";
+import { CANDIDATE } from "./data/role.ts";
 import { requestAdoption } from "./rules/send.ts";
 import type { RaftState } from "./state.ts";
 
@@ -67,8 +68,8 @@ export function makeRoomForTerm(node: RaftState): void {
 	if (beginTerm(node) || node.commitIndex === log.lastIndex || node.faultyIndex !== Infinity) return;
 	// An election that fails before this point costs no further write, and changes no rank.
 	if (quorumValue(progress.match, voters, 0) < log.lastIndex) return;
-	adopt(node);
-	if (node.persistence.afterTerm() === 0) node.adopters |= 1 << node.self;
+	adoptLast(node);
+	if (log.adoptedTerm === node.term && node.persistence.afterTerm() === 0) node.adopters |= 1 << node.self;
 	if (isQuorum(node.adopters, voters)) {
 		// Mark: a leader commits its log by adoption
 		node.commitIndex = log.lastIndex;
@@ -78,6 +79,24 @@ export function makeRoomForTerm(node: RaftState): void {
 		if (slot === node.self || voter[slot] === 0 || progress.match[slot] < log.lastIndex) continue;
 		if (peerKind[slot] !== WITNESS_PEER || hasAdopterThatMayLead(node)) requestAdoption(node, slot);
 	}
+}
+
+/** Notes that the voter at `slot` has adopted the leader's log. */
+export function noteAdopter(node: RaftState, slot: number): void {
+	node.adopters |= 1 << slot;
+	if (lacksNoOp(node)) adoptLast(node);
+}
+
+/**
+ * Lets the leader adopt its own log once the quorum lacks only the leader, and witnesses, which wait for it. If it adopted
+ * first, it would outrank the voters of an earlier release, and refuse its vote to one that has room to lead.
+ */
+function adoptLast(node: RaftState): void {
+	const { log, peerKind, progress, voters } = node;
+	let slots = node.adopters | (1 << node.self);
+	for (let slot = 0; slot < voters.count; slot++)
+		if (peerKind[slot] === WITNESS_PEER && progress.match[slot] >= log.lastIndex) slots |= 1 << slot;
+	if (isQuorum(slots, voters)) adopt(node);
 }
 
 /** A witness that outranked all other voters would refuse every candidate (rules/witness.ts). */
@@ -94,7 +113,8 @@ function hasAdopterThatMayLead({ adopters, configuration }: RaftState): boolean 
  */
 export function isAdoptionRefused(node: RaftState): boolean {
 	const { log } = node;
-	if (log.adoptedTerm !== node.term || !lacksNoOp(node) || node.commitIndex === log.lastIndex) return false;
+	if (!lacksNoOp(node) || node.commitIndex === log.lastIndex) return false;
+	if (quorumValue(node.progress.match, node.voters, 0) < log.lastIndex) return false;
 	const wasAsked = node.isAdoptionDue;
 	node.isAdoptionDue = true;
 	return wasAsked;
@@ -113,7 +133,9 @@ function adopt({ log, persistence, term }: RaftState): void {
 }
 
 /** Forgets the adopted term once an entry that nothing can truncate gives the log a higher rank. */
-export function endAdoption({ appliedIndex, log, persistence }: RaftState): void {
+export function endAdoption({ appliedIndex, log, persistence, role }: RaftState): void {
+	// The last vote may arrive before the write, and a node begins to lead only with a durable hard state.
+	if (role === CANDIDATE) return;
 	if (log.adoptedTerm === 0 || log.termAt(appliedIndex) < log.adoptedTerm) return;
 	log.adoptedTerm = 0;
 	persistence.hardStateChanged();

@@ -1,4 +1,4 @@
-/** Leaders without room for their no-op (core/raft/adoption.ts). Each table of terms here holds one term. */
+/** Leaders without room for their no-op (core/raft/adoption.ts). By default a table of terms here holds one term. */
 import assert from "node:assert/strict";
 import { NOBODY } from "../../../core/configuration.ts";
 import {
@@ -9,7 +9,7 @@ import {
 	VOTE_REQUEST,
 } from "../../../core/raft/data/messages.ts";
 import { NO_CALL } from "../../../core/raft/data/proposals.ts";
-import { FOLLOWER, LEADER } from "../../../core/raft/data/role.ts";
+import { CANDIDATE, FOLLOWER, LEADER } from "../../../core/raft/data/role.ts";
 import { DONE, NOT_READY } from "../../../core/reasons.ts";
 import { Cluster } from "./cluster.ts";
 import type { Member } from "./member.ts";
@@ -22,8 +22,8 @@ const isNoRequest: Arrives = (packet) => !isRequest(packet);
 const avoids = (member: Member) => (packet: Packet) => packet.from !== member.slot && packet.to !== member.slot;
 
 /** @param logs by member: the terms of its entries, none of which is committed */
-function clusterOf(logs: number[][], witnesses = 0): Cluster {
-	const cluster = new Cluster(logs.length, 0, { termRuns: 2 }, 1, {}, {}, witnesses);
+function clusterOf(logs: number[][], witnesses = 0, termRuns = 2): Cluster {
+	const cluster = new Cluster(logs.length, 0, { termRuns }, 1, {}, {}, witnesses);
 	for (const member of cluster.members) {
 		member.entries = logs[member.slot].map((term) => ({ term, bytes: Uint8Array.of(0, 0, 0, 0, term, 0, 0, 0) }));
 		member.term = Math.max(...logs.flat());
@@ -162,6 +162,37 @@ describe("a leader without room for its no-op", () => {
 		assert.equal(one.raft.role, LEADER);
 		beat(cluster, one, 6, isNoRequest);
 		assert.deepEqual([one.raft.role, one.raft.commitIndex], [FOLLOWER, 0]);
+	});
+
+	it("leaves the lead to a voter of an earlier release that has room, and keeps its own flash readable", () => {
+		const cluster = clusterOf([[1], [1], [1]], 0, 4);
+		const [one, two, three] = cluster.members;
+		cluster.crash(three, false);
+		one.raft.setStorageBytes(0);
+		stand(cluster, one);
+		beat(cluster, one, 18, isNoRequest);
+		assert.deepEqual([one.raft.role, one.raft.term], [FOLLOWER, 2]);
+		stand(cluster, two);
+		assert.deepEqual([two.raft.role, one.adoptedTerm], [LEADER, 0]);
+	});
+
+	it("wins an election in which it could have forgotten its adopted term", () => {
+		const cluster = clusterOf([[1], [1], [1]]);
+		const [one, two] = cluster.members;
+		stand(cluster, one);
+		beat(cluster, one, 5);
+		for (const member of cluster.members) cluster.takeSnapshot(member, 0);
+		two.holdApplying = true;
+		beat(cluster, one, 3);
+		assert.equal(one.raft.transferLeadership(two.slot, NO_CALL), DONE);
+		cluster.work(one);
+		while (two.raft.role !== CANDIDATE) cluster.settle(1);
+		two.holdApplying = false;
+		cluster.work(two);
+		// A replica does this at the end of a turn, and its next turn takes the votes before it writes.
+		two.raft.endAdoption();
+		cluster.settle();
+		assert.deepEqual([two.raft.role, two.adoptedTerm], [LEADER, 0]);
 	});
 
 	it("does not stand while a snapshot of its committed entries would free room", () => {

@@ -160,7 +160,7 @@ export const OUTAGE_MUTANTS: readonly Mutant[] = [
 		name: "a leader without room for its no-op waits for room",
 		oracle: "L",
 		why: "after dozens of elections without a snapshot only a commit can free room, and no leader ever commits again",
-		edits: [{ in: "makeRoomForTerm", find: "adopt(node);", replace: "return;" }],
+		edits: [{ in: "makeRoomForTerm", find: "adoptLast(node);", replace: "return;" }],
 	},
 	{
 		id: "120b",
