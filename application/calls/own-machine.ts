@@ -62,8 +62,8 @@ export function machineCopyOf({ machineCopy }: Runtime, verb: string): MachineCo
 /** One `Cluster.watchState`. Its turn comes after that of the copy, which is the runtime's first activity. */
 export class StateWatch implements Activity {
 	isOver = false;
-	/** The revision of the last call. */
-	private revision = -1;
+	/** `MachineCopy.changes` at the last call. */
+	private changes = 0;
 	private readonly runtime: Runtime;
 	private readonly copy: MachineCopy;
 	private readonly onState: OnState;
@@ -81,9 +81,9 @@ export class StateWatch implements Activity {
 	}
 
 	turn(): number {
-		const { isCurrent, revision, state } = this.copy;
-		if (this.isOver || !isCurrent || revision === this.revision) return Infinity;
-		this.revision = revision;
+		const { changes, isCurrent, state } = this.copy;
+		if (this.isOver || !isCurrent || changes === this.changes) return Infinity;
+		this.changes = changes;
 		// The helper `guarded` would allocate two closures for each change.
 		try {
 			const result = this.onState(state as DataView);

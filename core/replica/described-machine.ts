@@ -54,6 +54,8 @@ export class DescribedMachine implements SlicedMachine {
 	appliedIndex = 0;
 	/** Counts the commands that were not refused. */
 	revision = 0;
+	/** Counts how often a snapshot has replaced the state. */
+	loads = 0;
 	isWritten = true;
 	isRead = false;
 	/** True to end the node's turn after each change, so that a program can look at every state. */
@@ -134,6 +136,7 @@ export class DescribedMachine implements SlicedMachine {
 	clear(): void {
 		this.bytes.fill(0);
 		this.revision = 0;
+		this.loads++;
 	}
 
 	stateBytesMax(): number {

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { defineMachine } from "../../core/define-machine.ts";
 import { PROFILE_A } from "../../core/limits.ts";
+import type { DescribedMachine } from "../../core/replica/described-machine.ts";
 import { commandOf, Tally } from "../sim/tally.ts";
 import { Plant } from "./plant.ts";
 
@@ -87,6 +88,27 @@ describe("a board's copy of a state machine", () => {
 		assert.ok(late.member.snapshots.installed > 0 && midway > 0 && late.member.snapshots.rebuild());
 		await plant.advance(2000);
 	});
+
+	for (const [fault, offset] of [
+		["count", 0],
+		["revision", 4],
+	] as const)
+		it(`follows the repair of a state with a wrong ${fault}, without a further command`, async () => {
+			const { plant, stations } = await started();
+			const [leader, odd] = stations;
+			const heard: number[] = [];
+			odd.cluster.watchState((state) => heard.push(state.getUint32(offset)));
+			await plant.advance(20);
+			const machine = odd.member.machine as DescribedMachine;
+			machine.state.setUint32(offset, 40);
+			if (fault === "revision") machine.revision++;
+			await plant.wait(leader.cluster.submit(ONE));
+			await plant.until(() => odd.cluster.state?.getUint32(LAST) !== 0);
+			await plant.until(() => machine.stateHash() === leader.member.machine.stateHash(), 60_000);
+			await plant.advance(1000);
+			assert.deepEqual(odd.cluster.state, leader.cluster.state);
+			assert.equal(heard.at(-1), leader.cluster.state?.getUint32(offset));
+		});
 
 	it("keeps the program's writes from the node", async () => {
 		const { plant, stations } = await started();
