@@ -64,7 +64,10 @@ export class Follower implements Activity {
 		this.dueMs = nowMs - (nowMs % everyMs) + everyMs;
 		runtime.follower = this;
 		try {
-			output.set(compute());
+			const result: unknown = compute();
+			if (typeof result === "object" && result instanceof Promise)
+				throw new TypeError(`the function that pin ${output.pin} follows must not be async; await in a timer instead`);
+			output.set(result as boolean);
 		} catch (error) {
 			output.set(false);
 			report(runtime, CALLBACK_WATCH, `the function of pin ${output.pin}`, error);

@@ -177,8 +177,10 @@ describe("odd arguments of an application's cluster", () => {
 		query: { question: "q" },
 		read: { key: "k", options: { bytes: true } },
 		sleep: { milliseconds: 1 },
+		submit: { command: "c" },
 		transaction: { transaction: { when: { k: "v" }, leading: undefined, put: { k: "v" }, delete: ["d"] } },
 		watch: { prefix: "k", onChange: nothing, options: { bytes: true } },
+		watchState: { onState: nothing },
 	};
 
 	it("never harm a good call", async () => {

@@ -112,7 +112,7 @@ describe("what all members must share", () => {
 		for (const node of [blank, odd]) world.boot(node);
 		world.run(10_000);
 		const { hello, raft } = blank.replica?.member ?? assert.fail();
-		assert.deepEqual([raft.refusal.differenceOf(odd.id), hello.clusterLimits], [OTHER_LIMITS, 0]);
+		assert.deepEqual([raft.refusal.differenceOf(odd.id), hello.clusterLimits], [OTHER_LIMITS, undefined]);
 	});
 
 	it("a node that was formatted with other members stands back as soon as it hears from them", () => {

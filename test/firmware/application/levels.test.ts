@@ -80,7 +80,7 @@ describe("the level of an output", () => {
 	const MISTAKES = {
 		"pump.follow(() => true); pump.write(0);": /pin 4 follows a function/,
 		"pump.follow(true);": /follow needs a function/,
-		"pump.follow(async () => true);": /level of pin 4 must be .* not of type object/,
+		"pump.follow(async () => true);": /pin 4 follows must not be async/,
 		'pump.follow(() => "off");': /not of type string/,
 		"pump.follow(() => true, 0);": /period of follow/,
 		[`cluster.output(${OTHER}, { watchdogMs: 1000 }).follow(() => true);`]: /shorter than the watchdogMs of pin 5/,
