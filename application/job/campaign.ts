@@ -46,16 +46,22 @@ export interface LeadOptions {
 	/** With `true`, the board keeps the job although `onStart` has thrown or rejected. The error is only reported. */
 	readonly keepOnError?: boolean;
 	/**
-	 * **Gives up the promise that only one board runs the job.** A board that has had no majority for this many
-	 * milliseconds runs the job by itself, also after a boot, with the fencing token 0. Use it where running is the
-	 * safe state, as for a sump pump. A crash of the program still switches the job's outputs off.
+	 * Gives up the promise that only one board runs the job. A board that has had no majority for this many
+	 * milliseconds runs the job by itself, with the fencing token 0. Use it where running is the safe state, as for a
+	 * sump pump. A crash of the program still switches the job's outputs off. After a boot without a majority, the job
+	 * starts no earlier than the program, which takes 15 s.
 	 *
-	 * A holder that loses its majority stops after `seconds` − 1 seconds, and starts again at this time. To avoid that gap,
-	 * set the option no higher, which means 4000 with the default lease. All boards then run after each short outage. A board
-	 * that runs alone counts an output's minimum off time only from its own last run.
+	 * With the default lease, a holder that loses its majority stops after 4 s, and starts again when this time is over.
+	 * So 15,000 leaves a gap of 11 s. A value of at most 4000 leaves none, but then all boards run in each short outage.
+	 * With another lease, the holder stops one second before its `seconds` are over. A board that runs alone counts an
+	 * output's minimum off time only from its own last run.
 	 *
 	 * When the majority is back, the first living board in the queue becomes the holder without stopping, and the others
 	 * stop after `seconds` + 2 seconds. If the holder's output still rests then, the machine stays off until that ends.
+	 *
+	 * But if any part of its program has read the store without a copy, a board restarts when the copy comes, which stops
+	 * the job for some seconds. So write `cluster.isReady && cluster.get(key)`, or use `lastKnown`, which restarts only if a
+	 * value has changed. A program that awaits `ready` before `lead` never starts the job after a boot without a majority.
 	 */
 	readonly allowManyHoldersAfterMs?: number;
 	/**
@@ -105,6 +111,9 @@ export interface Job extends Leadership {
 	 * Opens a pin that is on only while this board holds the job. A timer below the JavaScript engine switches it off
 	 * before another board can get the job, even if the program hangs. In a planned handover, the pin stays on until
 	 * `onStop` has settled.
+	 *
+	 * When the job stops, its outputs go off in the order in which they were opened, without a pause. If that timer or a
+	 * restart comes first, they go off in the order of their pin numbers.
 	 *
 	 * In a job without `onStop`, the pin may be on until 0.1 s before that. The printed pins of `balsa serve --app` have no
 	 * such timer, and get a whole second. So do those of a chip whose sdkconfig has `CONFIG_FREERTOS_USE_TICKLESS_IDLE`,

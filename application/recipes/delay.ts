@@ -11,7 +11,8 @@ const CAUGHT_UP = -2;
  * Makes an on-delay and an off-delay, as TON and TOF of IEC 61131-3. Use it to debounce an input, to delay an alarm, or to
  * check run feedback. Each input needs its own delay, which you make once and call with each reading.
  * @param options the result becomes true when the input has been true for `onMs`, and false when the input has been false
- * for `offMs`. Both are 0 by default
+ * for `offMs`. Both are 0 by default. They go by the board's clock, which may be 1 % fast or slow, also in a test. So add
+ * 1 % to a time that is a minimum
  * @returns a function that takes the input, and returns the delayed input. That is false after a boot, but does not
  * end an `alarm` from before the boot while the input is true. The function has no timer, so its result changes only in a
  * call, and it allocates nothing
