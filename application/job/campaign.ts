@@ -49,7 +49,7 @@ export interface LeadOptions {
 	 * Gives up the promise that only one board runs the job. A board that has had no majority for this many
 	 * milliseconds runs the job by itself, with the fencing token 0. Use it where running is the safe state, as for a
 	 * sump pump. A crash of the program still switches the job's outputs off. After a boot without a majority, the job
-	 * starts no earlier than the program, which takes 15 s.
+	 * starts no earlier than the program, which waits 15 s.
 	 *
 	 * With the default lease, a holder that loses its majority stops after 4 s, and starts again when this time is over.
 	 * So 15,000 leaves a gap of 11 s. A value of at most 4000 leaves none, but then all boards run in each short outage.
