@@ -11,11 +11,11 @@ interface Followed {
 	readonly pin: number;
 	readonly isWanted: boolean;
 	readonly isClosed: boolean;
-	readonly follower?: Follower;
+	readonly follower?: OutputFollower;
 	set(level: number | boolean): void;
 }
 
-export class Follower implements Activity {
+export class OutputFollower implements Activity {
 	private readonly runtime: Runtime;
 	private readonly output: Followed;
 	private readonly compute: () => number | boolean;

@@ -7,7 +7,7 @@ import type { Finding } from "../../core/wire/problems.ts";
 import type { OutputDriver } from "../access/host.ts";
 import { checkOptions, checkRange, textOf, WEEK_MS } from "../runtime/data.ts";
 import type { Activity, Runtime } from "../runtime/runtime.ts";
-import { Follower } from "./follower.ts";
+import { OutputFollower } from "./follower.ts";
 
 /** The options of `Job.output` and `Cluster.output`. */
 export interface OutputOptions {
@@ -104,7 +104,7 @@ export class JobOutput implements Output {
 	writtenMs = 0;
 	/** When the watchdog expires; Infinity without `watchdogMs`. */
 	fedUntilMs = Infinity;
-	declare follower?: Follower;
+	declare follower?: OutputFollower;
 	/** When a start of the job dropped the level "on", unless the program has written the output since. */
 	declare droppedMs?: number | undefined;
 	declare watchdogMs?: number;
@@ -127,7 +127,7 @@ export class JobOutput implements Output {
 		if (everyMs >= (this.watchdogMs ?? Infinity))
 			throw new RangeError(`the period of follow must be shorter than the watchdogMs of pin ${this.pin}`);
 		const { runtime } = this.outputs;
-		this.follower = runtime.begin(new Follower(runtime, this, level, everyMs));
+		this.follower = runtime.begin(new OutputFollower(runtime, this, level, everyMs));
 	}
 
 	write(level: number | boolean): void {

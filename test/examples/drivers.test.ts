@@ -5,7 +5,7 @@ import { dirname, join } from "node:path";
 import type { Board } from "../../host/exports/testing.ts";
 import { ROOT } from "../../host/paths.ts";
 import { copyDrivers } from "../../scripts/build/sensors-page.ts";
-import { SAY, startOne } from "../host/testing/one-board.ts";
+import { SAY, startOne, untilStarted } from "../host/testing/one-board.ts";
 import { projects } from "../host/testing/project.ts";
 
 describe("the modules of examples/drivers", () => {
@@ -18,6 +18,7 @@ describe("the modules of examples/drivers", () => {
 		copyDrivers(dirname(program));
 		const { board, boards, notes, said } = await startOne(program, { wire });
 		const seen = async (milliseconds: number) => {
+			await untilStarted(boards);
 			await boards.advance(milliseconds);
 			assert.deepEqual(notes, []);
 			return said();

@@ -1,2 +1,2 @@
 /** The types of the module "balsa/machine" on a board, for the SDK's build. */
-export * from "../../../core/define-machine.ts";
+export * from "../../../../core/define-machine.ts";
