@@ -12,6 +12,7 @@ import {
 	flashSetTimes,
 	print,
 	SLOTS_ALLOCATED,
+	setTurn,
 	stopWatchdog,
 } from "../../../platform/qemu/board";
 import { report } from "../firmware/footprint.firmware.ts";
@@ -97,13 +98,17 @@ export function besidePump(scenario: (cluster: Cluster) => Promise<void>): void 
 	Object.assign(state().settings, { ssid: "barn", mac: "000000000000", identity: `${CLUSTER}/1.1` });
 	state().boot = bootPump;
 	run(10_000);
-	scenario((globalThis as { balsa?: Cluster }).balsa as Cluster).then(
-		() => exit(0),
-		(error) => {
-			print(`failed: ${error.message}`);
-			exit(1);
-		},
-	);
+	// In the next turn, because the promises of the program's start take memory until they have settled.
+	setTurn(() => {
+		scenario((globalThis as { balsa?: Cluster }).balsa as Cluster).then(
+			() => exit(0),
+			(error) => {
+				print(`failed: ${error.message}`);
+				exit(1);
+			},
+		);
+		return 0;
+	});
 }
 
 export default function main(): void {
