@@ -35,7 +35,7 @@ export async function loadEach(sdk: string, folder: string): Promise<string[]> {
 	for (const [name] of all.filter(([name]) => !inC.includes(name))) {
 		writeFileSync(program, `import Driver from "${name}"; trace(typeof Driver, "\\n");`);
 		const started = Boards.start({ program, boards: 1, key: false });
-		const loaded = started.then((boards) => boards.until(() => boards.all[0].lines.includes("function"), 1000));
+		const loaded = started.then((boards) => boards.until(() => boards.all[0].lines.includes("function"), 5000));
 		const [problem] = await problemsOf(loaded);
 		if (problem?.includes("has functions in C")) inC.push(name);
 		else if (problem !== undefined) problems.push(`${name}: ${problem}`);

@@ -4,6 +4,7 @@ import { outputReading } from "../../application/record/value.ts";
 import { keysOf } from "../../host/page/browser/overview/state.ts";
 import { Boards } from "../../host/testing/boards.ts";
 import { askPage, tokensFor } from "../../host/testing/page.ts";
+import { untilStarted } from "../host/testing/one-board.ts";
 import type { Kit } from "./program.ts";
 
 const MINUTE_MS = 60_000;
@@ -25,6 +26,7 @@ async function coldRoom(hasRecord: boolean, restMs = 5 * MINUTE_MS) {
 		modules: { site: () => main },
 		model: (all, stepMs) => (seen.onMs += stepMs * all.high(4).length),
 	});
+	await untilStarted(boards);
 	async function disturb(times: number): Promise<void> {
 		for (let done = 0; done < times; done++) {
 			boards.network.isolates = true;
@@ -51,7 +53,7 @@ describe("a compressor whose Wi-Fi falls silent more often than it rests", funct
 		await disturb(3);
 		assert.equal(seen.problems.size, 0);
 		await disturb(1);
-		for (let round = 0; round < 4; round++, await disturb(1)) assert.deepEqual(boards.high(5), []);
+		for (let round = 0; round < 4; round++, await disturb(1)) assert.equal(boards.high(5).length, 0);
 		assert.deepEqual([seen.onMs, ...seen.problems], [0, "JOB_FAILS cooling: each rest is interrupted"]);
 		await boards.until(() => seen.onMs > 0);
 		await boards.until(() => boards.high(5).length === 3, 10_000);

@@ -235,7 +235,9 @@ const automation: Feature = ({ cluster }, world, id) => {
 const readings: Feature = ({ ageOf, cluster }, world, id) => {
 	if (!world.plan.hasReadings) return undefined;
 	const { health, readings: log } = world;
-	const beforeBoot = new Map(log.finished);
+	// The program starts some time after the boot. The world's time is up to 100 ms old.
+	const uptimeMs = (cluster.constructor as typeof Cluster).runtimeOf(cluster, "the site").nowMs;
+	const beforeBoot = log.finishedBefore(world.nowMs - uptimeMs - 100);
 	const checkValue = (key: string, value = "0") =>
 		assert.ok(
 			Number(value) >= (beforeBoot.get(key) ?? 0),
@@ -254,7 +256,7 @@ const readings: Feature = ({ ageOf, cluster }, world, id) => {
 		world.noteWork();
 		if (id === 1) log.begin(String(startMs));
 		cluster.put(key, String(startMs)).then(
-			() => log.finish(key, startMs),
+			() => log.finish(key, startMs, world.nowMs),
 			(error) =>
 				assert.ok(
 					!mustSucceed() || error.code === "NO_SPACE",

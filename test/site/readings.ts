@@ -4,8 +4,8 @@ import assert from "node:assert/strict";
 export class Readings {
 	writes = 0;
 	knownAges = 0;
-	/** By key: the latest value whose write has finished. */
-	readonly finished = new Map<string, number>();
+	/** The writes that have finished, in that order. */
+	finished: { readonly key: string; readonly value: number; readonly atMs: number }[] = [];
 	/** By value: when the first board saw it, which was after its write. */
 	readonly #seenMs = new Map<string, number>();
 	#lastValue = "";
@@ -16,9 +16,14 @@ export class Readings {
 		this.#lastValue = value;
 	}
 
-	finish(key: string, value: number): void {
+	finish(key: string, value: number, atMs: number): void {
 		this.writes++;
-		this.finished.set(key, value);
+		this.finished.push({ key, value, atMs });
+	}
+
+	/** @returns by key, the latest value whose write had finished before that time */
+	finishedBefore(timeMs: number): Map<string, number> {
+		return new Map(this.finished.filter(({ atMs }) => atMs < timeMs).map(({ key, value }) => [key, value]));
 	}
 
 	checkAge(value: string | undefined, ageMs: number, nowMs: number): void {

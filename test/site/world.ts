@@ -223,7 +223,7 @@ export class World {
 		this.browser.close();
 		this.phone.loseLedger(copiedMs - RECORDING_MS);
 		for (const sensor of this.sensors) sensor.loseData();
-		this.readings.finished.clear();
+		this.readings.finished = [];
 		for (const meter of Object.values(this.hours)) meter.loseAll();
 		for (const order of this.orders) {
 			if (order.isAccepted && copiedMs < (order.doneMs ?? Infinity) + RECORDING_MS) order.mayBeRestored = true;
