@@ -275,11 +275,13 @@ export class Invariants {
 	private checkCommit(seen: Seen, raft: Raft): void {
 		const { ledger } = this;
 		const { log } = raft;
-		const first = Math.max(seen.commitIndex, ledger.origin, log.baseIndex) + 1;
+		// A leader may commit an entry and compact it away in one turn, before any node was seen to commit it.
+		const first = Math.max(seen.commitIndex, ledger.origin, Math.min(log.baseIndex, ledger.committed)) + 1;
 		const last = Math.min(raft.commitIndex, log.lastIndex);
 		for (let index = first; index <= last; index++) {
-			if (index > ledger.committed) this.checkQuorum(index, log.termAt(index), raft);
-			ledger.commit(index, log.termAt(index), raft.term);
+			const term = index < log.baseIndex ? seen.terms[index - ledger.origin - 1] : log.termAt(index);
+			if (index > ledger.committed) this.checkQuorum(index, term, raft);
+			ledger.commit(index, term, raft.term);
 		}
 	}
 
