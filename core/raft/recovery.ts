@@ -53,6 +53,9 @@ export function recoverHardState(node: RaftState, term: number, votedFor: number
 	node.term = term;
 	node.votedFor = votedFor;
 	node.log.adoptedTerm = adoptedTerm;
+	// A lost snapshot covered only committed entries. No follower could take this log without committing them first.
+	const { freedIndex } = node.log.terms;
+	if (freedIndex > node.commitIndex) recoverCommit(node, freedIndex);
 }
 
 /**

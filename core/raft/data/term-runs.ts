@@ -65,6 +65,11 @@ export class TermRuns {
 		this.push(index, term);
 	}
 
+	/** The index that a snapshot must once have covered, for the table to have taken all its runs; 0 if they fit anyway. */
+	get freedIndex(): number {
+		return this.count > this.capacity ? this.first[this.count - this.capacity] : 0;
+	}
+
 	private push(index: number, term: number): void {
 		this.first[this.count] = index;
 		this.term[this.count] = term;
