@@ -19,6 +19,14 @@ describe("runs of the simulator", () => {
 		assert.doesNotThrow(() => simulate(drawOptions(856_357_440, { hints: true })));
 	});
 
+	it("bring followers to the end of a log that has more terms than a table, after the leader's snapshot has rotted", () => {
+		assert.doesNotThrow(() => simulate(drawOptions(403_898_678)));
+	});
+
+	it("take an entry for committed that its leader compacts away in the same turn", () => {
+		assert.doesNotThrow(() => simulate(drawOptions(849_718_249, { engines: true })));
+	});
+
 	it("elect a leader in the usual time after boots that could not commit, and after a long spell of steady delay", () => {
 		assert.doesNotThrow(() => simulate(drawOptions(296_794_212, { engines: true })));
 		const spell = { only: ["steady delay"], nodes: 3, durationMs: 1000 } as const;
