@@ -18,7 +18,8 @@ const FAILED_PROGRAM_STOPS: SitePromise = {
 		for (const board of plan.boiler ? all : []) {
 			const { boots, chip, id } = board;
 			if (!(health.crashed.has(id) || boiler.ended.has(id)) || chip.busyUntilMs > nowMs + STEP_MS) continue;
-			const isLate = judge.lasted(`${id} ${boots}`) > SECOND;
+			// A new program may start and fail between two steps, and then has its own second.
+			const isLate = judge.lasted(`${id} ${boots} ${board.hasStarted}`) > SECOND;
 			if (board.pin(PINS.boiler) === 0) continue;
 			if (isLate) judge.fail(`board ${id} heats, although its program has failed`);
 			boiler.awaitedMs = nowMs;
