@@ -26,7 +26,7 @@ export function boardParameters(options: BoardOptions): string[] {
 /** A running board whose console is read line by line. It ends with this process, however that ends. */
 export class EmulatedBoard {
 	readonly process: ChildProcess;
-	/** Everything that was printed so far. */
+	/** What the board has printed so far. The emulator's own messages follow at the end, or they could split a line. */
 	output = "";
 	private changed: () => void = () => {};
 	private ended: Promise<number | null>;
@@ -34,16 +34,19 @@ export class EmulatedBoard {
 	constructor(options: BoardOptions) {
 		const { emulator } = options.processor ?? CORTEX_M;
 		this.process = spawnTied(emulator, boardParameters(options), { stdio: ["ignore", "pipe", "pipe"] });
-		const take = (text: string) => {
+		let messages = "";
+		// A board prints byte by byte, so a character may arrive in parts.
+		this.process.stdout?.setEncoding("utf8").on("data", (text: string) => {
 			this.output += text;
 			this.changed();
-		};
-		// A board prints byte by byte, so a character may arrive in parts.
-		this.process.stdout?.setEncoding("utf8").on("data", take);
-		this.process.stderr?.setEncoding("utf8").on("data", take);
+		});
+		this.process.stderr?.setEncoding("utf8").on("data", (text: string) => {
+			messages += text;
+		});
 		this.ended = new Promise((resolve) => {
 			this.process.on("error", () => resolve(null));
 			this.process.on("close", (code) => {
+				this.output += messages;
 				resolve(code);
 				this.changed();
 			});
