@@ -33,7 +33,10 @@ export interface Limits {
 	readonly logReserveBytes: number;
 	/** The part of `logEntries` that is reserved for the same purpose. */
 	readonly logReserveEntries: number;
-	/** The maximum number of different terms in the log since the snapshot. */
+	/**
+	 * The maximum number of different terms in the log since the snapshot. It must be the same for all members, and never
+	 * fall for a journal, because a boot concludes from more terms that a snapshot was lost.
+	 */
 	readonly termRuns: number;
 	/** The maximum number of appends that the leader has sent to one peer without a response. */
 	readonly appendsInFlight: number;
