@@ -75,7 +75,7 @@ export function checkClusterOptions(options: ClusterOptions): void {
 	for (const { 0: name, 1: command } of Object.entries(options.commands ?? {}))
 		if (typeof command !== "function" || !/^\S+$/.test(name))
 			throw new TypeError(`the command "${name}" must be a function, and its name one word`);
-	if (options.machine !== undefined && !(typeof options.machine.apply === "function" && options.machine.kind > 0))
+	if (options.machine !== undefined && !(options.machine.apply !== undefined && options.machine.kind > 0))
 		throw new TypeError(
 			"the option machine must be the result of defineMachine, or a StateMachine with a kind above 0",
 		);

@@ -6,6 +6,15 @@ const ANSWER_BYTES_MAX = 256;
 const U32_MAX = 0xffffffff;
 const FIELDS = Object.freeze(["kind", "stateBytes", "commandBytes", "answerBytes", "apply", "query"]);
 
+/**
+ * Serves a command or a question.
+ * @param answer all zeros at first. The caller of `submit` or `query` gets these bytes
+ * @returns nothing; or, to refuse before changing anything, a reason of this module. Any other result counts as
+ * BAD_REQUEST
+ */
+// biome-ignore lint/suspicious/noConfusingVoidType: a function without `return` must fit
+export type MachineFunction = (state: DataView, command: DataView, answer: DataView) => number | void;
+
 /** A state machine whose state is one buffer. Its functions get that buffer, and must keep nothing anywhere else. */
 export interface MachineDescription {
 	/**
@@ -23,25 +32,28 @@ export interface MachineDescription {
 	/** The size of an answer, up to 256. By default 0. */
 	readonly answerBytes?: number | undefined;
 	/**
-	 * Changes the state by one command. Every member calls it with the same commands in the same order, and again after a
-	 * restart. So it must use no clock, no random numbers and no pins. An exception stops every member.
-	 * @param answer all zeros at first. The caller of `submit` gets these bytes
-	 * @returns nothing; or, to refuse the command before changing anything, a reason of this module. Any other result
-	 * counts as BAD_REQUEST
+	 * Changes the state by one command: a function, or an object with a function for each first byte that a command may
+	 * have. Another first byte is then refused with BAD_REQUEST before it reaches the log.
+	 *
+	 * Every member calls it with the same commands in the same order, and again after a restart. So it must use no clock,
+	 * no random numbers and no pins. An exception stops every member.
 	 */
-	// biome-ignore lint/suspicious/noConfusingVoidType: a function without `return` must fit
-	apply(state: DataView, command: DataView, answer: DataView): number | void;
-	/**
-	 * Answers a question, and must not change the state. An exception refuses the question with BAD_REQUEST.
-	 * @returns as `apply`
-	 */
-	// biome-ignore lint/suspicious/noConfusingVoidType: a function without `return` must fit
-	query?(state: DataView, question: DataView, answer: DataView): number | void;
+	readonly apply: MachineFunction | Readonly<Record<number, MachineFunction>>;
+	/** Answers a question, and must not change the state. An exception refuses the question with BAD_REQUEST. */
+	readonly query?: MachineFunction | undefined;
 }
 
 function checkNumber(value: unknown, name: string, least: number, most: number): void {
 	if (!(typeof value === "number" && Number.isInteger(value) && value >= least && value <= most))
 		throw new RangeError(`${name} of defineMachine must be a whole number from ${least} to ${most}`);
+}
+
+function checkOperations(operations: MachineDescription["apply"] | undefined): void {
+	const entries = typeof operations === "object" && operations !== null ? Object.entries(operations) : [];
+	if (entries.length === 0) throw new TypeError("defineMachine needs apply: a function, or one for each command");
+	for (const [byte, operation] of entries)
+		if (String(Number(byte) & 0xff) !== byte || typeof operation !== "function")
+			throw new TypeError(`apply of defineMachine has ${byte}, but takes only functions under numbers from 0 to 255`);
 }
 
 /**
@@ -69,8 +81,7 @@ function checkNumber(value: unknown, name: string, least: number, most: number):
  * trace(free, " places are free\n"); // 38 places are free
  */
 export function defineMachine(description: MachineDescription): MachineDescription {
-	if (typeof description?.apply !== "function")
-		throw new TypeError("defineMachine needs an object with the function apply");
+	if (typeof description?.apply !== "function") checkOperations(description?.apply);
 	for (const name of Object.keys(description))
 		if (!FIELDS.includes(name)) throw new TypeError(`defineMachine has no field ${name}; it has ${FIELDS.join(", ")}`);
 	if (description.query !== undefined && typeof description.query !== "function")

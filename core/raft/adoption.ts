@@ -111,7 +111,7 @@ function hasAdopterThatMayLead({ adopters, configuration }: RaftState): boolean 
  * @returns true if a quorum has had the leader's log for a whole period, and has not adopted it. Those voters run an
  * earlier release, and one of them may have room to lead
  */
-export function isAdoptionRefused(node: RaftState): boolean {
+export function checkAdoptionRefused(node: RaftState): boolean {
 	const { log } = node;
 	if (!lacksNoOp(node) || node.commitIndex === log.lastIndex) return false;
 	if (quorumValue(node.progress.match, node.voters, 0) < log.lastIndex) return false;

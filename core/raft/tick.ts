@@ -5,7 +5,7 @@
 import { NOBODY } from "../configuration.ts";
 import { EVENT_LOG_FULL, EVENT_QUORUM_LOST, EVENT_USED_UP } from "../events.ts";
 import { NOT_LEADER, OUTCOME_UNKNOWN } from "../reasons.ts";
-import { hasRoomForTerm, isAdoptionRefused, lacksNoOp, makeRoomForTerm } from "./adoption.ts";
+import { checkAdoptionRefused, hasRoomForTerm, lacksNoOp, makeRoomForTerm } from "./adoption.ts";
 import { COUNTER_RESENDS } from "./data/counters.ts";
 import { ASKS_HEARTBEAT, INDEX_MAX, TERM_MAX } from "./data/messages.ts";
 import { NO_PEER } from "./data/peer-slots.ts";
@@ -135,7 +135,7 @@ export function checkQuorum(node: RaftState): void {
 	const above = node.quorumRound - 1;
 	const answered = quorumValue(rounds, node.voters, above) > above;
 	// Rounds are u32, and busy readers open thousands of them a second. The next term starts from 1 again.
-	if (answered && node.round < ROUND_LAST && !isAdoptionRefused(node)) {
+	if (answered && node.round < ROUND_LAST && !checkAdoptionRefused(node)) {
 		// No round is opened while a TimeoutNow is in force (rules/transfer.ts).
 		if (node.transfer.sequence === 0) node.round++;
 		watchQuorum(node);

@@ -1,6 +1,6 @@
 /** The state machine of a description (core/define-machine.ts). Its snapshot has the revision, and the state as it is. */
 import { copy, crc32c } from "../bytes.ts";
-import { defineMachine, type MachineDescription } from "../define-machine.ts";
+import { defineMachine, type MachineDescription, type MachineFunction } from "../define-machine.ts";
 import { ENTRY_COMMAND } from "../entry.ts";
 import { Layout, snapshotSectors } from "../journal/medium/layout.ts";
 import type { Limits } from "../limits.ts";
@@ -86,8 +86,14 @@ export class DescribedMachine implements SlicedMachine {
 		this.reply.answer = this.answer;
 	}
 
-	check(_bytes: Uint8Array, _offset: number, length: number): number {
-		return length > this.command.length ? REQUEST_TOO_LARGE : DONE;
+	check(bytes: Uint8Array, offset: number, length: number): number {
+		if (length > this.command.length) return REQUEST_TOO_LARGE;
+		return this.operationOf(length > 0 ? bytes[offset] : 0) === undefined ? BAD_REQUEST : DONE;
+	}
+
+	private operationOf(firstByte: number): MachineFunction | undefined {
+		const { apply } = this.description;
+		return typeof apply === "function" ? apply : apply[firstByte];
 	}
 
 	/** Prepares the arguments of the description's functions. */
@@ -100,11 +106,14 @@ export class DescribedMachine implements SlicedMachine {
 	apply(index: number, type: number, bytes: Uint8Array, offset: number, length: number): Reply {
 		let reason = DONE;
 		if (type === ENTRY_COMMAND) {
-			// Another version of the program has accepted it. To cut it, or to refuse it, would give this member another state.
+			// Another version of the program may have accepted it. To cut or refuse it would give this member another state.
 			if (length > this.command.length)
 				throw new RangeError(`a committed command has ${length} bytes: run a program whose commandBytes allows that`);
 			this.take(bytes, offset, length);
-			reason = reasonOf(this.description.apply(this.state, this.commandView, this.answerView));
+			const operation = this.operationOf(this.command[0]);
+			if (operation === undefined)
+				throw new RangeError(`a committed command begins with ${this.command[0]}: run a program that applies it`);
+			reason = reasonOf(operation(this.state, this.commandView, this.answerView));
 			if (reason === DONE) this.revision++;
 			if (reason === DONE && this.isWatched) this.work.left = 0;
 		}

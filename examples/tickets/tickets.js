@@ -1,7 +1,7 @@
 // The state machine: it hands out numbered tickets, and calls them in order. Boards, tests and Node.js share this file.
-import { BAD_REQUEST, CONFLICT, defineMachine, NO_SPACE } from "balsa/machine";
+import { CONFLICT, defineMachine, NO_SPACE } from "balsa/machine";
 
-// A command is one of these bytes. Add new commands as you need them, and never change what an old one does.
+// A command begins with one of these bytes. Add new commands as you need them, and never change what an old one does.
 export const DRAW = 1;
 export const CALL = 2;
 // The state has two numbers at these offsets: the last ticket that was drawn, and the last that was called.
@@ -15,16 +15,20 @@ export const tickets = defineMachine({
 	stateBytes: 64,
 	commandBytes: 4,
 	answerBytes: 8,
-	// Answers with the ticket that was drawn or called.
-	apply(state, command, answer) {
-		const operation = command.getUint8(0);
-		const waiting = state.getUint32(DRAWN) - state.getUint32(CALLED);
-		if (operation !== DRAW && operation !== CALL) return BAD_REQUEST;
-		if (operation === DRAW && waiting === WAITING_MAX) return NO_SPACE;
-		if (operation === CALL && waiting === 0) return CONFLICT;
-		const offset = operation === DRAW ? DRAWN : CALLED;
-		state.setUint32(offset, state.getUint32(offset) + 1);
-		answer.setUint32(0, state.getUint32(offset));
+	// Each command answers with its ticket. A member refuses any other command, and stops if its log has one.
+	apply: {
+		[DRAW](state, _command, answer) {
+			const ticket = state.getUint32(DRAWN) + 1;
+			if (ticket > state.getUint32(CALLED) + WAITING_MAX) return NO_SPACE;
+			state.setUint32(DRAWN, ticket);
+			answer.setUint32(0, ticket);
+		},
+		[CALL](state, _command, answer) {
+			const ticket = state.getUint32(CALLED) + 1;
+			if (ticket > state.getUint32(DRAWN)) return CONFLICT;
+			state.setUint32(CALLED, ticket);
+			answer.setUint32(0, ticket);
+		},
 	},
 	// Answers with both numbers.
 	query(state, _question, answer) {

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { defineMachine, type MachineDescription } from "../../core/define-machine.ts";
 import { ENTRY_COMMAND } from "../../core/entry.ts";
 import { PROFILE_A } from "../../core/limits.ts";
-import { BAD_REQUEST, REQUEST_TOO_LARGE } from "../../core/reasons.ts";
+import { BAD_REQUEST, DONE, REQUEST_TOO_LARGE } from "../../core/reasons.ts";
 import { machineOf } from "../../core/replica/described-machine.ts";
 import { ImageFlash } from "../../platform/node/member/image.ts";
 
@@ -23,7 +23,11 @@ describe("defineMachine", () => {
 			[{ commandBytes: undefined }, /commandBytes of defineMachine/],
 			[{ answerBytes: 257 }, /answerBytes .* from 0 to 256/],
 			[{ anserBytes: 4 }, /has no field anserBytes/],
-			[{ apply: undefined }, /the function apply/],
+			[{ apply: undefined }, /needs apply/],
+			[{ apply: {} }, /needs apply/],
+			[{ apply: { draw: echo } }, /has draw, but takes only functions under numbers/],
+			[{ apply: { 256: echo } }, /has 256/],
+			[{ apply: { 1: 1 } }, /has 1/],
 			[{ query: 1 }, /query .* a function/],
 		] as const)
 			assert.throws(() => defineMachine({ ...ECHO, ...changes } as unknown as MachineDescription), message);
@@ -50,6 +54,15 @@ describe("defineMachine", () => {
 
 	it("stops at a logged command that a program with longer commands has accepted", () =>
 		assert.throws(() => made().apply(1, ENTRY_COMMAND, new Uint8Array(4), 0, 4), /a committed command has 4 bytes/));
+
+	it("refuses a command without a function before the log, and stops at one that a later program has logged", () => {
+		const machine = made({ apply: { 0: echo, 2: echo } });
+		const bytes = Uint8Array.of(3, 2, 7);
+		const checked = [machine.check(bytes, 0, 3), machine.check(bytes, 1, 2), machine.check(bytes, 0, 0)];
+		assert.deepEqual(checked, [BAD_REQUEST, DONE, DONE]);
+		assert.deepEqual(machine.apply(1, ENTRY_COMMAND, bytes, 1, 2).answer, Uint8Array.of(2, 7, 0));
+		assert.throws(() => machine.apply(2, ENTRY_COMMAND, bytes, 0, 3), /a committed command begins with 3/);
+	});
 
 	it("refuses a question that is too long, that makes `query` throw, or that no `query` answers", () => {
 		const ask = (length: number, changes?: object) =>

@@ -135,10 +135,12 @@ describe("the examples in docstrings", () => {
 		}
 	});
 
-	for (const name of ["README.md", "docs/state-machine.md"])
+	for (const [name, draw] of Object.entries({ "README.md": "1", "docs/state-machine.md": "DRAW, 1" }))
 		it(`draw a ticket on a board, with the state machine of ${name}`, async () => {
 			const [[machine], [board]] = [blocksOf(name, /defineMachine/), blocksOf("docs/state-machine.md", /watchState/)];
-			const program = write(`import Cluster from "balsa"; ${machine} ${board} await cluster.submit(Uint8Array.of(1));`);
+			const program = write(
+				`import Cluster from "balsa"; ${machine} ${board} await cluster.submit(Uint8Array.of(${draw}));`,
+			);
 			const boards = await Boards.start({ program, boards: 1, strict: true });
 			await boards.until(() => boards.all[0].lines.includes("1 tickets"));
 		});

@@ -12,21 +12,17 @@ import { NAME_BYTES } from "./tally.ts";
 import { type SiteOptions, TallySite } from "./tally-site.ts";
 
 /** Takes the commands of a `Tally`. It answers with the ticket, and at the end of its 16 bytes with the drawer's name. */
-export const DISPENSER = defineMachine({
-	kind: 7,
-	stateBytes: 3000,
-	commandBytes: 8,
-	answerBytes: 16,
-	apply(state, command, answer) {
-		if (command.getUint8(NAME_BYTES) !== DONE) return command.getUint8(NAME_BYTES);
-		const ticket = state.getUint32(0) + 1;
-		state.setUint32(0, ticket);
-		state.setUint32(4 + 4 * (ticket % 749), command.getUint32(0));
-		answer.setUint32(0, ticket);
-		answer.setUint32(12, command.getUint32(0));
-		return DONE;
-	},
-});
+export function draw(state: DataView, command: DataView, answer: DataView): number {
+	if (command.getUint8(NAME_BYTES) !== DONE) return command.getUint8(NAME_BYTES);
+	const ticket = state.getUint32(0) + 1;
+	state.setUint32(0, ticket);
+	state.setUint32(4 + 4 * (ticket % 749), command.getUint32(0));
+	answer.setUint32(0, ticket);
+	answer.setUint32(12, command.getUint32(0));
+	return DONE;
+}
+
+export const DISPENSER = defineMachine({ kind: 7, stateBytes: 3000, commandBytes: 8, answerBytes: 16, apply: draw });
 
 export class TicketSite extends TallySite {
 	/** By number of the call. */

@@ -4,7 +4,7 @@ import { PROFILE_A, PROFILE_M, PROFILE_S } from "../../core/limits.ts";
 import { BAD_REQUEST, BUSY, DONE, NO_SPACE, OUTCOME_UNKNOWN, REQUEST_TOO_LARGE } from "../../core/reasons.ts";
 import { STATE_BYTES_MAX } from "./tally.ts";
 import { LOSSY, OFTEN } from "./tally-site.ts";
-import { DISPENSER, TicketSite } from "./ticket-site.ts";
+import { DISPENSER, draw, TicketSite } from "./ticket-site.ts";
 
 describe("a ticket", () => {
 	it("differs from all others, of 10,000 through 20 % loss, new leaders, restarts and snapshots", () => {
@@ -20,9 +20,10 @@ describe("a ticket", () => {
 	});
 
 	it("is noticed by the checker if only the bytes of its answer are wrong", () => {
-		const apply: typeof DISPENSER.apply = (state, command, answer) => {
-			DISPENSER.apply(state, command, answer);
+		const apply: typeof draw = (state, command, answer) => {
+			const reason = draw(state, command, answer);
 			if (answer.getUint32(0) === 5) answer.setUint32(0, 4);
+			return reason;
 		};
 		const site = new TicketSite({ machine: () => ({ ...DISPENSER, apply }) });
 		site.flood(10, 2);
