@@ -1,7 +1,7 @@
 /** Paths that the build reads and writes. An installed package writes nothing into its own folder. */
 import { existsSync, readFileSync } from "node:fs";
-import { homedir } from "node:os";
-import { dirname, isAbsolute, join } from "node:path";
+import { dirname, join } from "node:path";
+import { USER_CACHE, USER_DATA } from "./user-folders.mjs";
 
 export const ROOT = packageAround(join(import.meta.dirname, ".."));
 /** The package has the command only as a bundle. */
@@ -9,11 +9,9 @@ export const IS_INSTALLED = !existsSync(join(ROOT, "host/cli/main.ts"));
 export const VERSION: string = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8")).version;
 
 /** What can be made again. */
-export const BUILD = IS_INSTALLED
-	? join(userFolder("XDG_CACHE_HOME", ".cache", "Library/Caches"), VERSION)
-	: join(ROOT, "build");
+export const BUILD = IS_INSTALLED ? join(USER_CACHE, VERSION) : join(ROOT, "build");
 /** What cannot be made again, and so is never in a cache. */
-export const DATA = IS_INSTALLED ? userFolder("XDG_DATA_HOME", ".local/share", "Library/Application Support") : BUILD;
+export const DATA = IS_INSTALLED ? USER_DATA : BUILD;
 
 export const XS = join(BUILD, "vendor", "xs");
 export const LWIP = join(BUILD, "vendor", "lwip");
@@ -24,19 +22,4 @@ export const NATIVE = join(ROOT, "platform", "native");
 /** In an installed package, this module is also part of `balsa/testing`, which lies deeper than its source. */
 function packageAround(folder: string): string {
 	return existsSync(join(folder, "package.json")) ? folder : packageAround(dirname(folder));
-}
-
-/** @param variable of the XDG Base Directory Specification, which ignores a relative path */
-function userFolder(variable: string, usual: string, onMac: string): string {
-	const chosen = process.env[variable] ?? "";
-	return join(isAbsolute(chosen) ? chosen : join(home(), process.platform === "darwin" ? onMac : usual), "balsa");
-}
-
-export function home(): string {
-	try {
-		return homedir();
-	} catch {
-		// A container's user may have no home, and most commands need none.
-		return "/nonexistent";
-	}
 }

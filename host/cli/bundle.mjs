@@ -2,16 +2,14 @@
  * The `balsa` command as one file, `build/balsa/command.cjs`. Compiling its TypeScript takes six times as long as most
  * commands run, so this happens only after a source has changed. The gateway, the bridge to MQTT and the launcher have
  * files of their own, because reading them takes longer than most commands, too.
- *
- * The files are CommonJS, because only a script can be given the bytecode that V8 made while it ran.
  */
-import { createRequire } from "node:module";
+import { createRequire, enableCompileCache } from "node:module";
+import { USER_CACHE } from "../user-folders.mjs";
 
 const require = createRequire(import.meta.url);
 // An import would also load every part of these modules that Node.js otherwise loads on demand.
 const { existsSync, mkdirSync, readFileSync, renameSync, statSync, writeFileSync } = require("node:fs");
 const { join } = require("node:path");
-const { Script } = require("node:vm");
 
 const ROOT = join(import.meta.dirname, "../../");
 const FOLDER = join(ROOT, "build", "balsa");
@@ -25,8 +23,6 @@ const APART = {
 };
 /** They build the firmware: esbuild is a native program, and Babel would make each bundling slower. */
 export const NOT_BUNDLED = ["@babel/parser", "@babel/types", "esbuild"];
-/** The bundle's last line, and then its bytecode. That line has a hash of the bundle: V8 compares only the length. */
-const CACHE = join(FOLDER, "command.cache");
 /** The bundle's sources, from the repository's root, each with the result of `stampOf` when the bundle was made. */
 const SOURCES = join(FOLDER, "sources.json");
 /** What else decides the bundle. Each start looks at each file, so the lock file stands for all libraries. */
@@ -34,37 +30,11 @@ const MAKERS = ["package-lock.json", "host/build/for-node.mjs", "host/cli/bundle
 
 /** @returns the exports of main.ts, from an up-to-date bundle. An installed package has only the bundle, without sources */
 export async function loadCommand() {
-	if (existsSync(MAIN) && !isCurrent()) await make();
-	const text = readFileSync(BUNDLE, "utf8");
-	return run(compile(text, existsSync(CACHE) ? readFileSync(CACHE) : undefined));
-}
-
-/** @param cache as CACHE has it. That of another bundle, or of another version of V8, has no effect */
-export function compile(text, cache) {
-	const name = lastLineOf(text);
-	const cachedData = cache?.toString("utf8", 0, name.length) === name ? cache.subarray(name.length) : undefined;
-	return new Script(`(function (module, require, __dirname) {${text}\n})`, { filename: BUNDLE, cachedData });
-}
-
-function withHash(text) {
-	return `${text}// ${require("node:crypto").hash("sha1", text)}`;
-}
-
-function lastLineOf(text) {
-	return text.slice(text.lastIndexOf("\n"));
-}
-
-function run(script) {
-	const module = {};
-	script.runInThisContext()(module, createRequire(BUNDLE), FOLDER);
-	return module.exports;
-}
-
-function cacheOf(text) {
-	const script = compile(text);
-	// V8 compiles a function at its first call, and each start calls those that define the subcommands.
-	run(script).program().helpInformation();
-	return Buffer.concat([Buffer.from(lastLineOf(text)), script.createCachedData()]);
+	const hasSources = existsSync(MAIN);
+	if (hasSources && !isCurrent()) await make();
+	// Compiling the bundle would take longer than most commands.
+	enableCompileCache(join(hasSources ? join(ROOT, "build") : USER_CACHE, "compile-cache"));
+	return require(BUNDLE);
 }
 
 function isCurrent() {
@@ -122,8 +92,7 @@ async function make() {
 	const stamps = Object.fromEntries(sources.map((path) => [path, stampOf(path)]));
 	// Node.js reads the whole file at each start.
 	const finish = (text) => transformSync(withConstants(text), { minifyWhitespace: true, lineLimit: 200 }).code;
-	const files = new Map(outputFiles.map(({ path, text }) => [path, withHash(finish(text))]));
-	files.set(CACHE, cacheOf(files.get(BUNDLE)));
+	const files = new Map(outputFiles.map(({ path, text }) => [path, finish(text)]));
 	// The sources are written last: a bundle without them is built again.
 	files.set(SOURCES, JSON.stringify(stamps));
 	mkdirSync(FOLDER, { recursive: true });

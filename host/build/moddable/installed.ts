@@ -4,7 +4,7 @@
  */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { home } from "../../paths.ts";
+import { home } from "../../user-folders.mjs";
 
 /** By variable: a file that proves the installation, and its usual folder, below that of xs-dev. */
 const KITS = Object.freeze({

@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { compile } from "../../../host/cli/bundle.mjs";
 import { balsa } from "./processes.ts";
 
 const FOLDER = join(import.meta.dirname, "../../../build/balsa");
@@ -25,12 +24,5 @@ describe("the balsa command in one file", () => {
 
 	it("runs in strict mode, as its sources do", () => {
 		assert.ok(text.startsWith('"use strict";'));
-	});
-
-	it("does not take the bytecode of another bundle of the same length", () => {
-		const cache = readFileSync(join(FOLDER, "command.cache"));
-		// V8 gives its verdict only on bytecode that it was offered.
-		assert.notEqual(compile(text, cache).cachedDataRejected, undefined);
-		assert.equal(compile(`${text.slice(0, -1)}!`, cache).cachedDataRejected, undefined);
 	});
 });
