@@ -8,8 +8,8 @@ import { dirname, join } from "node:path";
 import type { Plugin } from "esbuild";
 import { QEMU } from "../../paths.ts";
 import { must } from "../../system/process.ts";
-import { type Natives, translateToNatives } from "../natives/natives.ts";
-import { bundle, NATIVE_MODULES, type NativeModule } from "../toolchain/bundle.ts";
+import { type CompactCode, translateToNatives } from "../natives/natives.ts";
+import { type Bundle, bundle, NATIVE_MODULES, type NativeModule } from "../toolchain/bundle.ts";
 import { type Bytecode, compileBytecode, inFolder } from "../toolchain/bytecode.ts";
 import {
 	boardFlags,
@@ -22,6 +22,7 @@ import {
 	type Report,
 	SANITIZERS,
 } from "../toolchain/engine.ts";
+import { kept } from "../toolchain/kept.ts";
 import { BOARD_MEMORY, checkMemory, type EngineMemory, WIDE_MEMORY } from "../toolchain/memory.ts";
 import { CORTEX_M, type Processor } from "../toolchain/processors.ts";
 import { compactCodeObjects } from "./compact-code.ts";
@@ -70,24 +71,32 @@ export interface BuildResult {
 	/** Bytes of RAM in use before the start, including stacks and pools. */
 	ramBytes: number;
 	/** Its compact code; undefined for the plain image. */
-	natives: Natives | undefined;
+	natives: CompactCode | undefined;
 }
 
 interface Image {
 	bytecode: Bytecode;
 	/** C files of the native modules that the program uses. */
 	sources: string[];
-	natives: Natives | undefined;
+	natives: CompactCode | undefined;
+}
+
+/** @returns the JavaScript that remains, with the installation of the natives */
+function translate(bundled: Bundle, preload: boolean, chooses = isBalsa): { code: string; natives: CompactCode } {
+	const { c, declarations, install, refused, remainder, translated } = translateToNatives(bundled, chooses, preload);
+	return { code: `${remainder}\n${declarations}\n${install}\n`, natives: { c, refused, translated } };
 }
 
 /** Bundles, translates, compiles to bytecode and writes the tables into the folder. */
 async function makeImage(options: BuildOptions, preload: boolean, folder: string, report: Report): Promise<Image> {
-	const { chooses = isBalsa, isInterpreted = false } = options;
+	const { chooses, isInterpreted = false } = options;
 	const known = [...NATIVE_MODULES, ...(options.modules ?? [])];
 	const bundled = await bundle(options.entry, preload, known, options.plugins, isInterpreted);
 	const modules = known.filter(({ name }) => bundled.natives.includes(name));
-	const natives = isInterpreted ? undefined : translateToNatives(bundled, chooses, preload);
-	const code = natives ? `${natives.remainder}\n${natives.declarations}\n${natives.install}\n` : bundled.code;
+	const make = () => translate(bundled, preload, chooses);
+	// A function has no hash.
+	const translation = () => (chooses ? make() : kept(["board", bundled.hash], make));
+	const { code, natives } = isInterpreted ? { code: bundled.code, natives: undefined } : await translation();
 	const bytecode = await compileBytecode({ ...bundled, code }, modules, folder, report);
 	return { bytecode, sources: modules.flatMap(({ sources }) => sources), natives };
 }

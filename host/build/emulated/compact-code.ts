@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { BUILD, ROOT } from "../../paths.ts";
-import { IDENTIFIERS_HEADER, type Natives } from "../natives/natives.ts";
+import { type CompactCode, IDENTIFIERS_HEADER } from "../natives/natives.ts";
 import type { Bytecode } from "../toolchain/bytecode.ts";
 import { ownSources } from "../toolchain/engine.ts";
 import { type Compilation, compileObjects } from "../toolchain/objects.ts";
@@ -23,14 +23,14 @@ function fileOf(text: string): string {
 	return path;
 }
 
-function sourcesOf({ c }: Natives, { identifiers }: Bytecode): string[] {
+function sourcesOf({ c }: CompactCode, { identifiers }: Bytecode): string[] {
 	const code = c.replace(/\bxsID_(\w+)/g, (_, name) => String(identifiers.get(name))).replace(IDENTIFIERS_HEADER, "");
 	return [fileOf(code), ...readdirSync(RUNTIME).flatMap((name) => (name.endsWith(".c") ? join(RUNTIME, name) : []))];
 }
 
 /** @param natives undefined for the plain image @param bytecode of the bundle that has them */
 export function compactCodeObjects(
-	natives: Natives | undefined,
+	natives: CompactCode | undefined,
 	bytecode: Bytecode,
 	flags: readonly string[],
 	tools: Pick<Compilation, "compiler" | "report">,

@@ -5,13 +5,14 @@
  * list says what an image needs.
  */
 import { copyFileSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { join, relative } from "node:path";
 import { build, type Plugin } from "esbuild";
 import { ROOT } from "../../paths.ts";
 import { readModule } from "../../system/text-file.ts";
-import { type Natives, translateToNatives } from "../natives/natives.ts";
-import { bundle, type NativeModule, nativeModules } from "../toolchain/bundle.ts";
+import { type CompactCode, declaredNames, translateToNatives } from "../natives/natives.ts";
+import { type Bundle, bundle, type NativeModule, nativeModules } from "../toolchain/bundle.ts";
 import { assignFields } from "../toolchain/fields.ts";
+import { kept } from "../toolchain/kept.ts";
 import { shareNames } from "../toolchain/names.ts";
 import { type Imports, importsOf, nativesOf } from "./imports.ts";
 import { type Contents, isBalsas } from "./manifest.ts";
@@ -142,10 +143,33 @@ export interface Program {
 	readonly preload?: boolean;
 }
 
-async function exportsOf(path: string, plugins: Plugin[]): Promise<string[]> {
+/** @returns the exports of each of these modules */
+async function exportsOf(entryPoints: string[], plugins: Plugin[]): Promise<string[][]> {
 	const options = { bundle: true, format: "esm", metafile: true, write: false, logLevel: "silent" } as const;
-	const { metafile } = await build({ ...options, entryPoints: [path], plugins });
-	return Object.values(metafile.outputs)[0].exports;
+	const named = entryPoints.map((path, at) => ({ in: path, out: `${at}` }));
+	const { metafile } = await build({ ...options, absWorkingDir: ROOT, entryPoints: named, outdir: ROOT, plugins });
+	return named.map(({ out }) => metafile.outputs[`${out}.js`].exports);
+}
+
+/**
+ * Provides entry.js, whose default export has these names of each module. It is no file, because the bundle would have
+ * its folder, and two builds could then not share a translation.
+ */
+function entryOf(paths: readonly string[], names: readonly string[][]): Plugin {
+	const namespace = "entry";
+	const imports = paths.map((_, i) => `import * as m${i} from "taken-${i}.js";`);
+	const copies = paths.map((_, i) => `Object.freeze({ ...m${i} })`);
+	const texts = new Map([
+		["entry.js", `${imports.join("\n")}\nexport default Object.freeze([${copies}]);\n`],
+		...paths.map((path, i) => [`taken-${i}.js`, `export { ${names[i]} } from "./${relative(ROOT, path)}";\n`] as const),
+	]);
+	return {
+		name: namespace,
+		setup({ onLoad, onResolve }) {
+			onResolve({ filter: /^(entry|taken-\d+)\.js$/ }, ({ path }) => ({ namespace, path }));
+			onLoad({ filter: /./, namespace }, ({ path }) => ({ contents: texts.get(path) ?? "", resolveDir: ROOT }));
+		},
+	};
 }
 
 /** @returns the text of a module that exports the same as the bundle's module of this number */
@@ -156,41 +180,63 @@ function standIn(number: number, names: readonly string[], isPreloaded: boolean)
 	);
 }
 
+/** What the modules outside the bundle mean for its translation. */
+interface Outside {
+	/** The names by which they may reach a member of the bundle's classes. */
+	readonly words: readonly string[];
+	readonly overrides: readonly string[];
+	/** A program that imports from the core holds its objects, and may call their methods by computed names. */
+	readonly hasCore: boolean;
+}
+
+/** @returns the text of balsa-bundle.js, and its compact code */
+function translate(bundled: Bundle, { hasCore, overrides, words }: Outside, program: Program) {
+	const { chooses = () => true, preload = true } = program;
+	const isInner = (file: string) => !hasCore && INNER.some((pattern) => pattern.test(file));
+	const natives = translateToNatives(bundled, chooses, preload, words, isInner);
+	const { c, code } = natives.withFewerNames();
+	// The function leaves the list when it runs, so that neither it nor the variables that it names stay in the image.
+	const install = `export const $install = [() => {\n${natives.install}\nObject.freeze($install);\n}];`;
+	const small = shareNames(`${assignFields(code, overrides)}\n${install}`, natives.unseen);
+	const { declarations, refused, translated } = natives;
+	return { code: `${small}\n${declarations}\n`, natives: { c, refused, translated } };
+}
+
+/** Translates only if the bundle has changed, or the program's words among those that the bundle declares. */
+async function keptTranslation(bundled: Bundle & { hash: string }, contents: Contents, program: Program) {
+	const modules = outsideOf(contents);
+	const declared = await kept(["names", bundled.hash], () => declaredNames(bundled));
+	const outside = {
+		words: declared.filter((name) => modules.some(({ words }) => words.has(name))),
+		overrides: declared.filter((name) => modules.some(({ overrides }) => overrides.includes(name))),
+		hasCore: Object.keys(program.modules).some((name) => /^((core|application|platform)\/|balsa\/core$)/.test(name)),
+	};
+	const make = () => translate(bundled, outside, program);
+	// A function has no hash.
+	return program.chooses ? make() : kept(["chip", bundled.hash, outside], make);
+}
+
 /** Replaces all that the folder has. @returns the functions, and the fields of a manifest in that folder */
 export async function writeModules(folder: string, contents: Contents, program: Program) {
-	const { chooses = () => true, modules, preload: isPreloaded = true } = program;
+	const { modules, preload: isPreloaded = true } = program;
 	const plugins = [...(program.plugins ?? []), byName(contents)];
 	const beside = besideBundle(contents);
 	const write = (name: string, text: string) => writeFileSync(join(folder, name), text);
 	rmSync(folder, { recursive: true, force: true });
 	mkdirSync(folder, { recursive: true });
-	const entries = Object.entries(modules);
-	for (const [i, [name, path]] of entries.entries()) {
+	const paths = Object.values(modules);
+	const exported = await exportsOf(paths, [...plugins, nativeModules(beside)]);
+	const names = Object.keys(modules).map((name, i) => {
 		const taken = takenFrom(name, contents);
-		const all = await exportsOf(path, [...plugins, nativeModules(beside)]);
-		const names = all.filter((each) => taken?.includes(each) ?? true);
-		write(`taken-${i}.js`, `export { ${names} } from ${JSON.stringify(path)};\n`);
-		write(`module-${i}.js`, standIn(i, names, isPreloaded));
-	}
-	const imports = entries.map((_, i) => `import * as m${i} from "./taken-${i}.js";`);
-	const copies = entries.map((_, i) => `Object.freeze({ ...m${i} })`);
-	write("entry.js", `${imports.join("\n")}\nexport default Object.freeze([${copies}]);\n`);
-	const bundled = await bundle(join(folder, "entry.js"), isPreloaded, beside, plugins);
-	const outside = outsideOf(contents);
-	const words = outside.flatMap((each) => [...each.words]);
-	const overrides = outside.flatMap((each) => each.overrides);
-	// A program that imports from the core holds its objects, and may call their methods by computed names.
-	const hasCore = Object.keys(modules).some((name) => /^((core|application|platform)\/|balsa\/core$)/.test(name));
-	const isInner = (file: string) => !hasCore && INNER.some((pattern) => pattern.test(file));
-	const natives = translateToNatives(bundled, chooses, isPreloaded, words, isInner);
-	const { c, code } = natives.withFewerNames();
-	// The function leaves the list when it runs, so that neither it nor the variables that it names stay in the image.
-	const install = `export const $install = [() => {\n${natives.install}\nObject.freeze($install);\n}];`;
-	const small = shareNames(`${assignFields(code, overrides)}\n${install}`, natives.unseen);
-	write("balsa-bundle.js", `${small}\n${natives.declarations}\n`);
+		return exported[i].filter((each) => taken?.includes(each) ?? true);
+	});
+	for (const i of paths.keys()) write(`module-${i}.js`, standIn(i, names[i], isPreloaded));
+	const bundled = await bundle("entry.js", isPreloaded, beside, [entryOf(paths, names), ...plugins]);
+	const { code, natives } = await keptTranslation(bundled, contents, program);
+	write("balsa-bundle.js", code);
 	// The linker cannot run a native, and a program's top level may call Balsa. So this module is preloaded last.
 	write("balsa-install.js", 'import { $install } from "balsa-bundle";\n$install.pop()();\n');
-	write("balsa-code.c", c);
+	write("balsa-code.c", natives.c);
 	// The SDK takes only one file of C with each name.
 	for (const name of readdirSync(RUNTIME))
 		copyFileSync(join(RUNTIME, name), join(folder, name.endsWith(".c") ? `balsa-${name}` : name));
@@ -199,7 +245,7 @@ export async function writeModules(folder: string, contents: Contents, program: 
 		name.startsWith("balsa-") ? `./${name.replace(/\.\w+$/, "")}` : [],
 	);
 	const preload = isPreloaded ? ["balsa-bundle", ...Object.keys(modules), "balsa-install"] : [];
-	return { natives: { ...natives, c }, fields: { modules: { ...standIns, "*": own }, preload } };
+	return { natives, fields: { modules: { ...standIns, "*": own }, preload } };
 }
 
 /** @returns false if no module of the program defines a state machine, passes one to `Cluster`, or sends it commands */
@@ -215,7 +261,7 @@ function mayHaveMachine(contents: Contents): boolean {
  * @param manifest the path of one that includes manifest-library.json
  * @param contents of that manifest
  */
-export async function writeTranslated(folder: string, manifest: string, contents: Contents): Promise<Natives> {
+export async function writeTranslated(folder: string, manifest: string, contents: Contents): Promise<CompactCode> {
 	const plugins = mayHaveMachine(contents) ? [] : [STORE_ONLY];
 	if (!outsideOf(contents).some(({ hasComputed, words }) => hasComputed || words.has("site")))
 		plugins.push(PLAIN_ALARMS);

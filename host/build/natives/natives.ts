@@ -5,9 +5,18 @@
  * The bundle stays as it is, and the natives replace its functions only at the end. So its top level runs the JavaScript,
  * as it must in the SDK's linker, which has no natives.
  */
-import { isValidIdentifier, type Node } from "@babel/types";
+import {
+	getOuterBindingIdentifiers,
+	isClassMethod,
+	isClassProperty,
+	isIdentifier,
+	isStringLiteral,
+	isValidIdentifier,
+	type Node,
+	traverseFast,
+} from "@babel/types";
 import type { Bundle } from "../toolchain/bundle.ts";
-import { apply } from "../toolchain/source.ts";
+import { apply, programOf } from "../toolchain/source.ts";
 import { bytesOf, type Part, type Program, sizeOf, Untranslatable } from "./body.ts";
 import { type Class, type Guess, type Owners, ownersIn } from "./classes.ts";
 import { type Declaration, type Declarations, findDeclarations } from "./declarations.ts";
@@ -37,6 +46,9 @@ export interface Natives {
 	/** The chosen functions that stay with the engine's interpreter, each with the reason. */
 	readonly refused: readonly string[];
 }
+
+/** What a build needs besides the JavaScript. */
+export type CompactCode = Pick<Natives, "c" | "refused" | "translated">;
 
 /** The SDK writes this file. It defines `xsID_NAME` for each name that the program has. */
 export const IDENTIFIERS_HEADER = '#include "mc.xs.h"';
@@ -214,6 +226,18 @@ function withoutBodies(code: string, unused: readonly Declaration[], blocks: rea
 	const nameOf = (part: Part) => (typeof part === "object" && "name" in part ? `a.${part.name};` : "");
 	const names = new Set(blocks.flatMap(([, parts]) => parts.map(nameOf)));
 	return `${apply(code, edits)}\n(a) => { ${[...names].join("")} };`;
+}
+
+/** @returns the names of members, functions and classes. No other foreign name changes a translation */
+export function declaredNames({ code }: Bundle): string[] {
+	const program = programOf(code + SELF_TEST_CODE);
+	const names = new Set(program.body.flatMap((each) => Object.keys(getOuterBindingIdentifiers(each))));
+	traverseFast(program, (node) => {
+		if (!isClassMethod(node) && !isClassProperty(node)) return;
+		if (isIdentifier(node.key)) names.add(node.key.name);
+		if (isStringLiteral(node.key)) names.add(node.key.value);
+	});
+	return [...names];
 }
 
 /**

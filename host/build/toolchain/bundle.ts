@@ -5,6 +5,7 @@ import { basename, join, relative, resolve } from "node:path";
 import { build, type Plugin, transform } from "esbuild";
 import { ROOT } from "../../paths.ts";
 import { inlineFormulas } from "./formulas.ts";
+import { hashOf, kept } from "./kept.ts";
 import { assignsFields } from "./plain-fields.ts";
 import { inlineConstants, openCalls } from "./rewrite.ts";
 
@@ -92,6 +93,7 @@ export interface Bundle {
  * @param preload true if the bundle goes to the read-only heap. Variables at the top level that esbuild turned into
  * `var` then become constants again. They need no memory for changes, and a change throws
  * @param isPlain true to compile as `mcconfig` does, without the transformations of formulas.ts and rewrite.ts
+ * @returns also a hash of the bundle and of the whole text of its sources
  */
 export async function bundle(
 	entry: string,
@@ -99,7 +101,7 @@ export async function bundle(
 	modules = NATIVE_MODULES,
 	plugins: readonly Plugin[] = [],
 	isPlain = false,
-): Promise<Bundle> {
+): Promise<Bundle & { hash: string }> {
 	const used = new Set<string>();
 	const result = await build({
 		entryPoints: [entry],
@@ -116,12 +118,12 @@ export async function bundle(
 		plugins: [...plugins, nativeModules(modules, used), ...(isPlain ? [ASSIGNED_FIELDS] : [])],
 	});
 	const output = (suffix: string) => result.outputFiles.find(({ path }) => path.endsWith(suffix))?.text ?? "";
-	const inlined = isPlain
-		? { code: output("main.js"), map: output(".map") }
-		: await inlineConstants(openCalls(inlineFormulas(output("main.js"))), output(".map"));
-	const declared = inlined.code;
+	const plain = { code: output("main.js"), map: output(".map") };
+	const hash = hashOf([plain, isPlain, preload]);
+	const inline = () => inlineConstants(openCalls(inlineFormulas(plain.code)), plain.map);
+	const { code: declared, map } = isPlain ? plain : await kept(["bundle", hash], inline);
 	const code = preload ? declared.replace(/^var (\S+ = )/gm, "const $1") : declared;
-	return { code, natives: [...used], origin: originsOf(declared, inlined.map, ROOT) };
+	return { code, hash, natives: [...used], origin: originsOf(declared, map, ROOT) };
 }
 
 /** @param sourceMap of the code @param folder where the paths of the map and of the result begin */

@@ -52,6 +52,16 @@ describe("the modules of an image", () => {
 			}
 		});
 
+	it("keep a private name as long as the program uses it, although translations are kept", async () => {
+		const hasName = async (statement: string) => {
+			const main = `import { TermRuns } from "core/raft/data/term-runs"; const runs = new TermRuns(2); ${statement}`;
+			await translate(project({ "main.js": main }), TARGET, join(folder, "out"));
+			return /\brunOf\(/.test(readFileSync(join(folder, "out/balsa-bundle.js"), "utf8"));
+		};
+		const found = [await hasName(""), await hasName("runs.runOf(0);"), await hasName("const other = 1;")];
+		assert.deepEqual(found, [false, true, false]);
+	});
+
 	it("are refused if a module or a native is missing", () => {
 		const without = (path: string) => () =>
 			loadedBy(
