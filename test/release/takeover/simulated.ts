@@ -2,6 +2,7 @@
 import type { Board, Boards } from "../../../host/exports/testing.ts";
 import { addressNumber } from "../../../platform/node/drivers/network.ts";
 import { Random } from "../../../sim/random.ts";
+import { format } from "../../site/run.ts";
 import type { Release } from "../../stored/releases.ts";
 import { checkOut } from "../builds.ts";
 import { startBoards } from "../site.ts";
@@ -32,6 +33,11 @@ async function settled({ boards: count, isBusy, release, seed, terms }: Setup): 
 		[running, notes["stops"]] = [now, stops];
 		return now <= 1;
 	};
+	const wire = (board: Board) => {
+		if (release === undefined) return;
+		board.sources = checkOut(release.commit);
+		format(board, release.level);
+	};
 	const boards = await startBoards(
 		({ Cluster }, id) => {
 			const cluster = new Cluster();
@@ -41,7 +47,7 @@ async function settled({ boards: count, isBusy, release, seed, terms }: Setup): 
 					.output(PIN + at)
 					.write(1);
 		},
-		{ boards: count, seed, rule, wire: (board) => void (board.sources = release && checkOut(release.commit)) },
+		{ boards: count, seed, rule, wire },
 	);
 	await boards.until(({ all }) => all.some(holds));
 	await boards.advance(SETTLE_MS + new Random(seed).below(3000));
