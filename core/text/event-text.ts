@@ -143,7 +143,7 @@ const SENTENCES: { readonly [event: string]: (a: number, b: number, c: number, i
 	[EVENT_QUORUM_LOST]: (a, b) => `gets no answer from a majority in term ${a} (round ${b})`,
 	[EVENT_VOTE]: (a, b, _c, ids) => `votes for ${nodeAt(ids, b)} in term ${a}`,
 	[EVENT_TRUNCATED]: (a, b, c, ids) =>
-		`deletes entries ${a} to ${b}, which were never committed (${nodeAt(ids, c)} leads and has others)`,
+		`deletes ${a === b ? `entry ${a}, which was` : `entries ${a} to ${b}, which were`} never committed (${nodeAt(ids, c)} leads and has others)`,
 	[EVENT_SNAPSHOT_SEND]: (a, b, c, ids) => `sends ${nodeAt(ids, a)} a snapshot of all up to entry ${b} (${c} bytes)`,
 	[EVENT_SNAPSHOT_BEGIN]: (a, b, c) =>
 		`is far behind, and receives a snapshot of all up to entry ${a} (term ${b}, ${c} bytes)`,

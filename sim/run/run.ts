@@ -381,7 +381,7 @@ export class Run implements Watcher {
 	booted(node: SimulatedNode): void {
 		if (hasReturned(node)) this.renewed(node);
 		judgeStrays(node);
-		this.say(node, `boots for the ${node.boots}. time`);
+		this.say(node, `boots (boot number ${node.boots})`);
 		this.attendance.booted(node);
 		this.invariants.booted(node);
 		this.nemesis.booted(node);

@@ -83,7 +83,7 @@ describe("npm run sim", () => {
 		const path = join(folder.path, "history.jsonl");
 		const { code, output } = await sim(["--seed", "7", "--verbose", "--history", path]);
 		assert.equal(code, 0, output);
-		assert.match(output, /node 1 {2}boots for the 1\. time/);
+		assert.match(output, /node 1 {2}boots \(boot number 1\)/);
 		const operations = readFileSync(path, "utf8").trim().split("\n");
 		assert.ok(operations.length > 10 && operations.every((line) => JSON.parse(line).outcome !== undefined));
 	});
