@@ -29,7 +29,7 @@ export default function main() {
 	pump.follow(() => {
 		const isOpen = float.read() === 1;
 		const isDry = debounceDry(isOpen);
-		alarm(cluster, "dry", isDry ? "the well has no water, or a float's wire is broken" : undefined, OF_SITE);
+		alarm(cluster, "No water", isDry ? "the well is dry, or a float's wire is broken" : undefined, OF_SITE);
 		// If only this board's wire is broken, a standby takes over.
 		job.setFault(staysDry(isDry) ? "its float shows no water" : undefined);
 		return hasWater(!isOpen) && !isDry && cluster.get("pump/mode") !== "off";

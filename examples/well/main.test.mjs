@@ -32,7 +32,7 @@ it("stops the pump and sends a message when the well is dry, and ignores ripples
 	const boards = await startPump();
 	for (const board of boards.all) board.setPin(FLOAT, OPEN);
 	await boards.until(() => boards.high(4).length === 0, 1100);
-	await boards.until(() => messages(boards).some((text) => text.startsWith("Well: dry: the well has no water")));
+	await boards.until(() => messages(boards).some((text) => text.startsWith("Well: No water: the well is dry")));
 	for (let ripple = 0; ripple < 10; ripple++) {
 		for (const board of boards.all) board.setPin(FLOAT, ripple % 2);
 		await boards.advance(2500);

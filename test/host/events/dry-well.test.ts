@@ -12,7 +12,7 @@ import { runCommand } from "../cli/in-process.ts";
 const MINUTE_MS = 60_000;
 const FLOAT = 1;
 const PREFIX = Buffer.from(EVENTS);
-const DRY = "dry: the well has no water, or a float's wire is broken";
+const DRY = "No water: the well is dry, or a float's wire is broken";
 const STOPPED = "pump has no board that can run it";
 const OF_BOARD = "pump cannot run on a board";
 const REASON = "its float shows no water";
@@ -57,7 +57,7 @@ describe("the event log of a well", function () {
 			`${at} ${DRY}`,
 			`${at} ${STOPPED}: ${REASON}`,
 			`${at + 2} Over: ${STOPPED}`,
-			`${at + 2} Over: dry`,
+			`${at + 2} Over: No water`,
 		];
 		assert.deepEqual(told(), [0, 4].flatMap(spellAt));
 	});

@@ -136,11 +136,11 @@ describe("the well's example", () => {
 
 	for (const count of [3, 7])
 		it(`sends six messages for a dry spell of 17 minutes on ${count} boards`, async () => {
-			const alarm = "dry: the well has no water, or a float's wire is broken";
+			const alarm = "No water: the well is dry, or a float's wire is broken";
 			const stop = "pump has no board that can run it";
 			const begun = [alarm, `${stop}: its float shows no water`];
 			const messages = await dryFor(count, [17 * MINUTE_MS]);
-			const wanted = [...begun, ...begun.map((one) => `Still: ${one}`), "Over: dry", `Over: ${stop}`];
+			const wanted = [...begun, ...begun.map((one) => `Still: ${one}`), "Over: No water", `Over: ${stop}`];
 			assert.deepEqual(messages.sort(), wanted.map((one) => `Well: ${one}`).sort());
 		});
 
