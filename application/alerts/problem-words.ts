@@ -57,7 +57,9 @@ export function phraseOf(code: string, text: string, board?: number): string {
 	if (code === "JOB_FAULT" && board === THE_SITE) return "has no board that can run it:";
 	if (code === "PROGRAM_ERROR" && text.startsWith("pin ")) return "has an output that stays off:";
 	if (code === "WRITE_REFUSED" && text.startsWith("LEASE_LIMIT"))
-		return "is refused, because the program needs too many. Give all its jobs and queues the same option seconds";
+		return text.endsWith("none is free")
+			? "is refused for now, because none is free. The board keeps trying"
+			: "is refused, because the program needs too many. Give all its jobs and queues the same option seconds";
 	if (code === "SHARE_TOTAL" && text.includes(" is below"))
 		return "has too little left for its loads, and may be overloaded";
 	if (code === "SHARE_TOTAL" && text.includes(" is no n")) return "has a limit that is no number";

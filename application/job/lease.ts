@@ -154,7 +154,9 @@ export class Lease extends BackgroundRequest implements Activity {
 	override problem(): Finding | undefined {
 		const found = super.problem();
 		if (!found || this.refusal !== LEASE_LIMIT) return found;
-		return { ...found, text: "LEASE_LIMIT: give all jobs the same seconds" };
+		// A program with one lease is not to blame. Others have the rest, or they are left over from many elections.
+		const hasOther = this.runtime.activities.some((one) => one instanceof Lease && one.isWanted && one !== this);
+		return { ...found, text: hasOther ? "LEASE_LIMIT: give all jobs the same seconds" : "LEASE_LIMIT: none is free" };
 	}
 
 	/** How long the board may rely on the lease after it has sent a renewal that succeeds. */

@@ -3,6 +3,11 @@ import { ENDLESS_REST, type Finding, type ListedCode } from "../../core/wire/pro
 import { inert } from "../../firmware/board/text.ts";
 import type { Diagnosis } from "./status-problems.ts";
 
+const leaseAdvice = (detail: string) =>
+	detail.endsWith("none is free")
+		? "Leases that nobody renews end by themselves, and `balsa lease list` shows all"
+		: "Each board takes a lease for each value of the option seconds, and the cluster has no more";
+
 /** @returns the text in one line that cannot steer a terminal */
 export function oneLine(text: string): string {
 	return inert(text.replace(/\s+/g, " "));
@@ -51,7 +56,7 @@ function wordsOf(members: readonly number[], subject: string, detail: string, is
 		},
 		WRITE_REFUSED: {
 			code: "WRITE_REFUSED",
-			message: `${who} cannot write for ${subject}, and keeps trying: ${detail}. ${detail.startsWith("LEASE_LIMIT") ? "Each board takes a lease for each value of the option seconds, and the cluster has no more" : "Make room in the store, or correct the key or its value"} (docs/alerts.md)`,
+			message: `${who} cannot write for ${subject}, and keeps trying: ${detail}. ${detail.startsWith("LEASE_LIMIT") ? leaseAdvice(detail) : "Make room in the store, or correct the key or its value"} (docs/alerts.md)`,
 		},
 		SHARE_TOTAL: {
 			code: "SHARE_TOTAL",

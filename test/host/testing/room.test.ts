@@ -224,4 +224,21 @@ describe("more leases than the cluster has", () => {
 			);
 		await site.boards.until(() => texts.some((text) => /LEASE_LIMIT.*same seconds/.test(text)), 60_000);
 	});
+
+	it("are not blamed on a program with one job", async () => {
+		const site = await start();
+		let texts: string[] = [];
+		for (const { id } of site.boards.all.slice(1))
+			await site.run(id, ({ cluster }) => {
+				for (let seconds = 5; seconds < 15; seconds++)
+					cluster.lead(`job${seconds}`, { seconds, onStart() {}, onStop() {} });
+			});
+		await site.boards.advance(10_000);
+		await site.run(1, ({ cluster, problems }) => {
+			problems(cluster, (list) => (texts = list.filter(({ board }) => board === 1).map(({ text }) => text)));
+			cluster.lead("pump", { onStart() {}, onStop() {} });
+		});
+		await site.boards.until(() => texts.length > 0);
+		assert.deepEqual(texts, ["LEASE_LIMIT: none is free"]);
+	});
 });
