@@ -84,6 +84,8 @@ export class Entry {
 	declare isCopy?: true;
 	/** True if the owner tapped "Seen" on the web page before the problem's first post was delivered. */
 	declare isSeenEarly?: true;
+	/** When the owner last tapped "Seen" for this problem; -1 if this board has learned of that too late to know. */
+	declare seenMs?: number;
 	/**
 	 * True if this board notified the owner of the problem while cut off from the majority, so the other boards do not
 	 * know of that post.
@@ -104,6 +106,10 @@ export class Entry {
 
 	get isAlarm(): boolean {
 		return this.problem.code === "ALARM";
+	}
+
+	get isSeen(): boolean {
+		return this.status === "active" && (this.next === "begin" ? this.isSeenEarly === true : this.next === undefined);
 	}
 
 	/** Since when an active problem has stood without a gap; Infinity while its cause is gone. */

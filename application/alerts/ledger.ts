@@ -122,6 +122,7 @@ export class Ledger {
 		}
 		const isUnseen = entry.isAlarm && entry.state === UNSENT && entry.status !== "active";
 		if (state === UNCERTAIN && isUnseen) entry.isHearsay = true;
+		if (state === SEEN && entry.state !== SEEN) entry.seenMs = isOld || this.lacksMajority ? -1 : nowMs;
 		entry.adopt(state, isPost, nowMs);
 	}
 

@@ -104,6 +104,13 @@ class Sender implements Activity, Reminders {
 		return !this.isOver && remindMs < Infinity && entries.some(({ next }) => next === "reminder");
 	}
 
+	get acknowledged(): Map<Problem, number> {
+		const seen = new Map<Problem, number>();
+		for (const entry of this.ledger.entries)
+			if (entry.isSeen) seen.set(entry.problem, (entry.seenMs ?? -1) - this.savedState.bootMs);
+		return seen;
+	}
+
 	get areShared(): boolean {
 		return this.ledger.entries.every(({ recorded, state }) => state !== SEEN || recorded === SEEN);
 	}
@@ -126,6 +133,7 @@ class Sender implements Activity, Reminders {
 	end(seenMs: number): void {
 		for (const entry of this.ledger.remindMs < Infinity ? this.ledger.entries : [])
 			if (entry.status === "active" && entry.statusMs <= this.savedState.bootMs + seenMs) {
+				if (!entry.isSeen) entry.seenMs = this.nowMs;
 				entry.acknowledge();
 				if (entry.state === SEEN) this.tell(entry);
 			}

@@ -58,6 +58,9 @@ const HELD_UP_MS = 5000;
  * takes too long.
  */
 const CROWD = 8;
+/** An event that is not stored so long after its time is late. Ends wait up to 70 s on purpose (notices.ts). */
+const LATE_MS = 30_000;
+const LATE_END_MS = 90_000;
 const SPACE = 0x20;
 
 class EventWriter extends BackgroundRequest implements Activity, EventList {
@@ -114,6 +117,12 @@ class EventWriter extends BackgroundRequest implements Activity, EventList {
 
 	get text(): string {
 		return this.shardsIn(this.runtime.side.local()).join("\n");
+	}
+
+	get isBehind(): boolean {
+		const isLate = (one: Notice) =>
+			this.runtime.nowMs > one.eventMs(this.steadyMs) + (one.isListed ? LATE_END_MS : LATE_MS);
+		return this.notices.all.some((one) => isLate(one) && !this.lacksEvidence(one));
 	}
 
 	/**

@@ -8,13 +8,13 @@ import { TRANSACTION } from "../../core/command.ts";
 import { TARGET_LEASE, TARGET_VALUE } from "../../core/program.ts";
 import { DONE } from "../../core/reasons.ts";
 import { dottedAddress } from "../../core/text/address-check.ts";
-import { THE_SITE } from "../../core/wire/problems.ts";
+import { type Problem, THE_SITE } from "../../core/wire/problems.ts";
 import type { View } from "../access/view.ts";
 import { Draft } from "../calls/transaction.ts";
 import type { Campaign } from "../job/campaign.ts";
 import { etcdWaiterAhead, firstWaiter } from "../job/waiters.ts";
 import { addressOf, memberIdsOf } from "../member/roster.ts";
-import { ProblemList } from "../problems/list.ts";
+import { ProblemList, type Reminders } from "../problems/list.ts";
 import { frontFor, leaseOf, recordOf } from "../record/value.ts";
 import { keyFrom, textOf, valueFrom } from "../runtime/data.ts";
 import { ClusterError } from "../runtime/errors.ts";
@@ -55,6 +55,10 @@ function holderOf(view: View, job: string): string | undefined {
 /** @returns the rows as a fragment of a JSON array. `at` is the index of the first row in that array */
 function pieceOf(rows: readonly object[], at: number): string {
 	return (at > 0 ? "," : "") + rows.map((row) => jsonOf(row)).join();
+}
+
+function marked(problems: readonly Problem[], seen: Reminders["acknowledged"] | undefined): readonly Problem[] {
+	return seen?.size ? problems.map((one) => ({ ...one, seenUptimeMs: seen.get(one) })) : problems;
 }
 
 function checkWriter({ mayWrite }: Pass): void {
@@ -187,9 +191,11 @@ export class Overview implements Site {
 			waitedMs,
 			isSettling: list.isSettling || undefined,
 			reminds: reminders?.areOn || undefined,
+			hasLateEvents: events?.isBehind || undefined,
 		}).slice(0, -1);
+		const seen = reminders?.acknowledged;
 		yield `${headOf(200, "application/json")}${start},"problems":[`;
-		for (let at = 0; at < problems.length; at += ROWS) yield pieceOf(problems.slice(at, at + ROWS), at);
+		for (let at = 0; at < problems.length; at += ROWS) yield pieceOf(marked(problems.slice(at, at + ROWS), seen), at);
 		yield `],${events ? `"events":${jsonOf(events.text)},` : ""}"entities":[`;
 		for (let at = 0; at < this.keys.length; at += ROWS) {
 			const view = runtime.side.local();

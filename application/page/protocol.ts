@@ -40,7 +40,10 @@ export interface State {
 	readonly isSettling?: boolean;
 	/** True if the site's owner will get a reminder alert for at least one of the active problems. */
 	readonly reminds?: boolean;
-	readonly problems: readonly Problem[];
+	readonly problems: readonly (Problem & {
+		/** The board's uptime when the owner tapped "Seen" for this problem; negative if the board does not know when. */
+		readonly seenUptimeMs?: number;
+	})[];
 	/** The controls and sensors that the web page shows, each with the current value of its store key. */
 	readonly entities: readonly (Entity & {
 		readonly value?: string;
@@ -54,6 +57,8 @@ export interface State {
 	})[];
 	/** The event log, in the format of ../events/lines.ts. It is present only if the program calls `keepEvents`. */
 	readonly events?: string;
+	/** True if this board has events that are overdue, as when the limit on writes holds them back. */
+	readonly hasLateEvents?: boolean;
 }
 
 /** The state that a board reports while it has no leader, and so cannot ask the other boards. */

@@ -47,6 +47,8 @@ export interface Reminders {
 	readonly hasUrl: boolean;
 	/** True if the site's owner will get a reminder alert for at least one active problem. */
 	readonly areOn: boolean;
+	/** The active problems that the owner has acknowledged, with the board's uptime then; negative if that is unknown. */
+	readonly acknowledged: ReadonlyMap<Problem, number>;
 	/** False while the owner's acknowledgement of the problems is not yet in the store, where other boards see it. */
 	readonly areShared: boolean;
 	/**
@@ -63,6 +65,8 @@ export interface Reminders {
 export interface EventList {
 	/** The stored events as text, one per line (../events/lines.ts). */
 	readonly text: string;
+	/** True if this board has events that should long have been stored. */
+	readonly isBehind: boolean;
 	noteChange(key: string, value: string): void;
 }
 
