@@ -57,13 +57,18 @@ function runs({ answer }: Surveyed): boolean {
 	return answer.status?.["journal"] === READY;
 }
 
-/** A node that does not run answers only in cluster 0, so a silent member is asked there for the reason. */
+/**
+ * A node that does not run answers only in cluster 0, so a silent member is asked there for the reason. Both
+ * questions end together, because the answers of the other members grow old meanwhile.
+ */
 async function ask(client: BalsaClient, asked: Endpoint, timeoutMs: number): Promise<Surveyed> {
-	const answer = await client.status(asked.id, timeoutMs);
-	const member = client.connection.endpoints.find(({ id }) => id === asked.id) ?? asked;
-	if (answer.status !== undefined) return { member, answer };
-	const reason = await statusAt({ clusterHigh: 0, clusterLow: 0 }, member, Math.min(SILENT_MS, timeoutMs));
-	return { member, answer: reason.status === undefined ? answer : reason };
+	const where = () => client.connection.endpoints.find(({ id }) => id === asked.id) ?? asked;
+	const askReason = () => statusAt({ clusterHigh: 0, clusterLow: 0 }, where(), Math.min(SILENT_MS, timeoutMs));
+	let asking: Promise<StatusAnswer> | undefined;
+	const timer = setTimeout(() => (asking = askReason()), Math.max(timeoutMs - SILENT_MS, timeoutMs / 3));
+	const answer = await client.status(asked.id, timeoutMs).finally(() => clearTimeout(timer));
+	const reason = answer.status === undefined ? await (asking ?? askReason()) : answer;
+	return { member: where(), answer: reason.status === undefined ? answer : reason };
 }
 
 /** @returns the members as this one knows them, whether it leads or not. The client can then ask each of them */
