@@ -32,12 +32,12 @@ export function addViewCommand(balsa: Command, output: Output): void {
 			"--share <file>",
 			"serve the page to phones in your network, print a QR code, and keep the links valid until this file is deleted",
 		)
-		.option("--keep-trying", "wait for a cluster that cannot be found yet; --share implies this")
+		.option("--keep-trying", "wait for a cluster that is not running; --share implies this")
 		.addHelpText(
 			"after",
 			`
 Anyone with the link sees the keys that this command may read. The page can cause faults and set inputs on the emulated
-boards of \`npm start\`. Without --allow-writes, it changes nothing in a cluster that --cluster names.
+boards of \`npm start\`. With --allow-writes or --share, only a link that changes values can.
 ${example("view", "view --secret-file door.key --prefix door/", "view --allow-writes --entities entities.json --share links.json")}`,
 		)
 		.action((options: ViewOptions) => view(options, output));

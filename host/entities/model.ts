@@ -51,6 +51,8 @@ export interface KeysReply {
 	readonly entities: readonly EntityRow[];
 	/** The lines of the list of events, if the program keeps one. */
 	readonly events?: string | undefined;
+	/** True if the board that answers holds events back. */
+	readonly hasLateEvents?: boolean | undefined;
 	/** False if the cluster has not answered, so that keys, jobs and entities are the last known ones. */
 	readonly isCurrent: boolean;
 	/** The server's `Date.now()` when it read them; 0 if it never has. */
@@ -59,6 +61,8 @@ export interface KeysReply {
 	readonly note: string;
 	readonly prefix: string;
 	readonly mayWrite: boolean;
+	/** True if the link can cause faults and set inputs, which only a local cluster allows. */
+	readonly mayStrike?: boolean;
 }
 
 export interface BoardRow {
@@ -78,8 +82,8 @@ export const isProgramFailure = ({ code }: Pick<Problem, "code">) => code.starts
 export interface BoardsReply {
 	/** Sorted by id. */
 	readonly boards: readonly BoardRow[];
-	/** A board of which there is no recent word has NO_ANSWER. */
-	readonly problems: readonly Problem[];
+	/** A board of which there is no recent word has NO_ANSWER. `seenMs` dates a tap on "Seen"; null if its time is lost. */
+	readonly problems: readonly (Problem & { readonly seenMs?: number | null })[];
 	/** At most so long before the question, there was word of each other board. It is missing if nobody can say that. */
 	readonly ageMs?: number | undefined;
 	/** The problems in the words of `balsa status`. */

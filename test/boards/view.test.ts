@@ -1,5 +1,6 @@
 /** `balsa view` and Chromium, with five boards that have a key. */
 import assert from "node:assert/strict";
+import { copyFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import type { Browser, Page } from "playwright-core";
 import { DONE } from "../../core/reasons.ts";
@@ -8,6 +9,7 @@ import { statePath } from "../../host/emulator/state.ts";
 import type { BalsaClient } from "../../platform/node/client/client.ts";
 import { Boards } from "../../scripts/harness/boards/boards.ts";
 import { drawn, launch, newPage, visit } from "../../scripts/harness/browser.ts";
+import { freePort } from "../../scripts/harness/ports.ts";
 import { button, describeInBrowser, see, seeAllPanes } from "../host/page/panes.ts";
 import { Program } from "./program.ts";
 
@@ -116,6 +118,24 @@ describeInBrowser("balsa view with five boards", () => {
 		assert.equal(await statusOf("GET", "/..%2f..%2fpackage.json"), 404);
 	});
 
+	it("lets no link that cannot change anything cause a fault or set an input", async () => {
+		const shared = ["--share", join(boards.folder, "links.json"), "--listen", `127.0.0.1:${await freePort()}`];
+		for (const words of [["--allow-writes"], shared]) {
+			const program = balsa("view", ...words);
+			await program.until(/This one cannot.*\n|revoke/);
+			const links = (program.output.match(/http\S+/g) ?? []).map((link) => link.replace("#", "index.html#"));
+			for (const link of links) {
+				const mayStrike = link !== links.at(-1);
+				await visit(page, link);
+				await see(page, ".node[data-role=leader]");
+				assert.equal(await button(page, /^Kill/).count(), Number(mayStrike));
+				assert.equal(await statusOf("POST", `/strike?fault=heal&node=1&token=${token()}`), mayStrike ? 200 : 403);
+				assert.equal((await statusOf("POST", `/input?node=1&pin=1&level=0&token=${token()}`)) === 403, !mayStrike);
+			}
+			program.child.kill();
+		}
+	});
+
 	it("shows a user only the keys of its prefix, and has no palette with --cluster", async () => {
 		const key = join(boards.folder, "door.key");
 		const { members, secretFile = "" } = boards.cluster.state();
@@ -149,5 +169,27 @@ describeInBrowser("balsa view with five boards", () => {
 		assert.doesNotMatch(await page.content(), /swordfish/);
 		assert.equal(await page.locator(".palette button").count(), 0);
 		assert.equal(await statusOf("POST", `/strike?fault=kill&node=1&token=${token()}`), 403);
+	});
+
+	it("with --share outlasts its cluster, and shows the next one under the same link", async () => {
+		const [folder, state] = [boards.folder, statePath(boards.folder)];
+		const program = balsa("view", "--share", join(folder, "links.json"), "--listen", `127.0.0.1:${await freePort()}`);
+		await program.until(/revoke/);
+		await visit(page, `${/http\S+/.exec(program.output)}`.replace("#", "index.html#"));
+		await see(page, "td:text-is('swordfish')");
+		await boards.stop();
+		await program.until(() => program.child.exitCode !== null || program.output.includes("Waiting for the cluster"));
+		assert.equal(program.child.exitCode, null, program.output);
+		await see(page, ".notice");
+		boards = await Boards.start("view", true);
+		client = await boards.open();
+		copyFileSync(statePath(boards.folder), state);
+		await put("door/state", "new");
+		await see(page, "main:not(:has(.notice)) td:text-is('new')");
+		await page.getByRole("link", { name: "Overview" }).click();
+		await see(page, ".value:text-is('new')");
+		program.child.kill();
+		await program.ended();
+		rmSync(folder, { recursive: true });
 	});
 });

@@ -86,10 +86,12 @@ export function Header({ player }: Props) {
 
 /** The step of a story, or who leads. */
 export function Caption({ player }: Props) {
-	const { ms, notice, timeline } = player;
+	const { ms, timeline } = player;
 	const [step, leader, [violation]] = [timeline.at("step", ms), timeline.leader(ms), timeline.all("violation")];
 	const state = leader === undefined ? "No node leads." : `Node ${leader.id} leads term ${leader.term}.`;
-	const hint = player.mayStrike ? " Cause a fault, and see what the cluster does." : "";
+	const invitation = player.mayStrike ? " Cause a fault, and see what the cluster does." : "";
+	const hint = player.isLive || player.isComplete ? invitation : " Computing the run…";
+	const notice = player.trouble || player.notice;
 	// What comes before a story's first step is its preparation.
 	const isLoading = "story" in player.source || timeline.ids.length === 0;
 	return (

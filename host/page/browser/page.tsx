@@ -48,8 +48,10 @@ export function Page({ player }: Props) {
 		<>
 			<Header player={player} />
 			<main aria-busy={!player.isLive && !player.isComplete}>
-				<Caption player={player} />
-				<Time player={player} />
+				<div class="top">
+					<Caption player={player} />
+					<Time player={player} />
+				</div>
 				<div class={player.timeline.ids.length > 5 ? "panes crowded" : "panes"}>
 					<Pane name="ring" title="Cluster">
 						<Ring player={player} />

@@ -26,6 +26,8 @@ export class Player {
 	hasShortcuts = true;
 	/** A sentence for the person, or "". */
 	notice = "";
+	/** What is wrong with the stream, or "". Unlike a notice, it stays until the stream works again. */
+	trouble = "";
 	/** True if the page must be drawn again. */
 	isStale = true;
 	/** The wanted moment. The stream may not have reached it yet. */
@@ -96,6 +98,7 @@ export class Player {
 	#load(source: Source): void {
 		this.#close();
 		this.source = source;
+		this.trouble = "";
 		this.#filling = new Timeline();
 		this.#close = openStream(
 			source,
@@ -103,10 +106,13 @@ export class Player {
 				// A stream that connects again also begins again.
 				if (events[0]?.type === "begin" && this.#filling.size > 0) this.#filling = new Timeline();
 				for (const event of events) this.#filling.add(event);
-				if (this.#filling.endMs > this.ms || this.isComplete) this.timeline = this.#filling;
+				const hasCaughtUp = this.#filling.endMs > this.ms;
+				// The time of a restarted command begins again too, so the moment that was shown is gone.
+				if (this.isLive && !hasCaughtUp && this.timeline !== this.#filling) this.follow();
+				if (this.isLive || hasCaughtUp || this.isComplete) this.timeline = this.#filling;
 				this.isStale = true;
 			},
-			(notice) => this.set({ notice }),
+			(trouble) => Object.assign(this, { trouble, isStale: true }),
 		);
 	}
 
@@ -128,6 +134,14 @@ export class Player {
 	seek(ms: number): void {
 		this.#wantedMs = ms;
 		this.set({ isPlaying: false, follows: false });
+	}
+
+	/** Pauses at the next or the previous step of a story, or else at such an event. */
+	step(direction: 1 | -1): void {
+		const { ms, timeline } = this;
+		if (!("story" in this.source)) this.seek(direction > 0 ? timeline.after(ms) : timeline.before(ms));
+		else if (direction > 0) this.seek(timeline.between("step", ms, Infinity)[0]?.ms ?? timeline.endMs);
+		else this.seek(timeline.at("step", ms - 1)?.ms ?? timeline.startMs);
 	}
 
 	follow(): void {

@@ -4,6 +4,9 @@ import type { Source } from "../../../sim/stream/link.ts";
 import type { StreamEvent } from "../../../sim/stream/stream.ts";
 
 const NO_SERVER = "`balsa view` does not answer to this link. Start it again, and open the link that it prints.";
+const NO_NEWS = "This picture is out of date: `balsa view` sends nothing. The command or its cluster may have stopped.";
+/** A live stream has five batches a second. */
+const SILENCE_MS = 4000;
 
 /**
  * @param complain gets a sentence for people, and "" when the problem is over
@@ -14,17 +17,27 @@ export function openStream(
 	take: (events: StreamEvent[]) => void,
 	complain: (text: string) => void,
 ): () => void {
-	const receive = ({ data }: MessageEvent<string>) => take(JSON.parse(data));
 	if ("live" in source) {
 		const events = new EventSource(`events?${new URLSearchParams({ token: source.live })}`);
-		events.onmessage = receive;
-		events.onopen = () => complain("");
-		events.onerror = () => complain(NO_SERVER);
-		return () => events.close();
+		let timer = setTimeout(complain, SILENCE_MS, NO_NEWS);
+		events.onmessage = ({ data }) => {
+			clearTimeout(timer);
+			timer = setTimeout(complain, SILENCE_MS, NO_NEWS);
+			complain("");
+			take(JSON.parse(data));
+		};
+		events.onerror = () => {
+			clearTimeout(timer);
+			complain(NO_SERVER);
+		};
+		return () => {
+			clearTimeout(timer);
+			events.close();
+		};
 	}
 	if (location.protocol === "file:") throw new Error("The simulator needs a web server. Run `npm run site -- --open`.");
 	const worker = new Worker("worker.js");
-	worker.onmessage = receive;
+	worker.onmessage = ({ data }) => take(JSON.parse(data));
 	worker.onerror = ({ message }) => complain(`The simulator has stopped: ${message ?? "worker.js did not load"}`);
 	worker.postMessage(source);
 	return () => {

@@ -23,9 +23,9 @@ export function Time({ player }: Props) {
 	const { ms, timeline } = player;
 	return (
 		<section class="time" aria-label="Time">
-			<IconButton name="Step back" onClick={() => player.seek(timeline.before(player.ms))} />
+			<IconButton name="Step back" onClick={() => player.step(-1)} />
 			<IconButton name={player.isPlaying ? "Pause" : "Play"} onClick={() => player.toggle()} />
-			<IconButton name="Step forward" onClick={() => player.seek(timeline.after(player.ms))} />
+			<IconButton name="Step forward" onClick={() => player.step(1)} />
 			<input
 				type="range"
 				aria-label="Moment"

@@ -28,7 +28,7 @@ import { escaped } from "../../terminal/terminal-text.ts";
 import { applicationOutputs } from "./emulated.ts";
 import { type Range, scan } from "./scan.ts";
 
-type Keys = Omit<KeysReply, "mayWrite">;
+type Keys = Omit<KeysReply, "mayWrite" | "mayStrike">;
 type Known = Pick<Keys, "keys" | "jobs" | "entities" | "events" | "readMs">;
 
 const KEYS_MAX = 200;

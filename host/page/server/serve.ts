@@ -5,7 +5,7 @@ import type { BalsaClient } from "../../../platform/node/client/client.ts";
 import { type ConnectionOptions, withAwaitedClient, withClient } from "../../connect/connection.ts";
 import type { Target } from "../../connect/target.ts";
 import { entitiesOf } from "../../entities/entities-file.ts";
-import { refused, usage } from "../../terminal/exit.ts";
+import { CommandFailure, refused, usage } from "../../terminal/exit.ts";
 import type { Output } from "../../terminal/output.ts";
 import { setInput } from "./emulated.ts";
 import { Live } from "./live.ts";
@@ -25,6 +25,7 @@ export interface ViewOptions extends ConnectionOptions {
 const SHARED_ADDRESS = "0.0.0.0:7080";
 /** A revoked link works for at most this long. */
 const LINKS_MS = 1000;
+const AGAIN_MS = 1000;
 
 function linksOf({ token, url, writeToken }: ViewServer, share: string | undefined): string {
 	const [first, second] = [writeToken ?? token, token].map((each) => `${reachable(url)}#live=${each}`);
@@ -72,6 +73,8 @@ export async function serve(options: ViewOptions, output: Output, outer: AbortSi
 			throw refused(`NO_VIEW: ${error.message}; if the address is in use, give another with --listen`);
 		});
 		server.isForOwner = options.allowWrites === true || share !== undefined || entities.length > 0;
+		// In both cases that token is for other people, who may only look.
+		server.tokenMayStrike = !options.allowWrites && share === undefined;
 		await Promise.all([offerLinks(server, options, output, signal), task(server)]).finally(() => {
 			ended.abort();
 			server.close();
@@ -86,8 +89,17 @@ export async function serve(options: ViewOptions, output: Output, outer: AbortSi
 		await live.run((events) => server.publish(events), signal);
 	}
 
+	/** A local cluster ends with its launcher, and the next one has other addresses and keys. */
+	async function showEach(server: ViewServer): Promise<void> {
+		const outlast = (error: unknown) => {
+			if (!(error instanceof CommandFailure)) throw error;
+			server.forgetCluster();
+		};
+		for (; !signal.aborted; await sleep(AGAIN_MS, 0, { signal }).catch(() => {}))
+			await withAwaitedClient(options, signal, (client, target) => show(server, client, target).catch(outlast));
+	}
+
 	// A bookmark must also open while the boards are off, so a command that waits for them starts its server first.
-	if (options.keepTrying || share !== undefined)
-		await withServer((server) => withAwaitedClient(options, signal, (client, target) => show(server, client, target)));
+	if (options.keepTrying || share !== undefined) await withServer(showEach);
 	else await withClient(options, (client, target) => withServer((server) => show(server, client, target)));
 }

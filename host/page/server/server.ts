@@ -57,6 +57,8 @@ export class ViewServer {
 	token = newToken();
 	/** Does all that `token` does, and changes values too. Without it, no request changes a value. */
 	writeToken: string | undefined;
+	/** Whether `token` may use `strike` and `setInput`. `writeToken` always may. */
+	tokenMayStrike = true;
 	/** Whether the page opens on the overview even without an application. */
 	isForOwner = false;
 	overview: Overview | undefined;
@@ -69,7 +71,8 @@ export class ViewServer {
 	readonly #server = process
 		.getBuiltinModule("node:http")
 		.createServer((request, response) => void this.#answer(request, response));
-	readonly #viewers = new Set<ServerResponse>();
+	/** With whether each may cause faults. */
+	readonly #viewers = new Map<ServerResponse, boolean>();
 	readonly #backlog: StreamEvent[] = [];
 	/** By track: the last events that have left the backlog. */
 	readonly #older = new Map<string, StreamEvent[]>();
@@ -93,7 +96,7 @@ export class ViewServer {
 
 	/** Also ends the streams that earlier tokens have opened. */
 	setTokens(token: string, writeToken: string | undefined): void {
-		if (token !== this.token || writeToken !== this.writeToken) for (const viewer of this.#viewers) viewer.destroy();
+		if (token !== this.token || writeToken !== this.writeToken) for (const [viewer] of this.#viewers) viewer.destroy();
 		[this.token, this.writeToken] = [token, writeToken];
 	}
 
@@ -101,7 +104,14 @@ export class ViewServer {
 		this.#backlog.push(...events);
 		for (const event of this.#backlog.splice(0, this.#backlog.length - BACKLOG_EVENTS))
 			this.#older.set(trackOf(event), [...(this.#older.get(trackOf(event)) ?? []), event].slice(-KEPT_EVENTS));
-		for (const viewer of this.#viewers) send(viewer, events);
+		for (const [viewer, mayStrike] of this.#viewers) send(viewer, events, mayStrike);
+	}
+
+	/** Until the next cluster is found, the server answers as it does before the first. */
+	forgetCluster(): void {
+		this.overview = this.strike = this.setInput = undefined;
+		this.#backlog.length = 0;
+		this.#older.clear();
 	}
 
 	close(): void {
@@ -134,7 +144,10 @@ export class ViewServer {
 		const mayWrite = hasToken(query, this.writeToken);
 		if (!mayWrite && !hasToken(query, this.token))
 			return [403, "The token is wrong. Open the link that `balsa view` has printed."];
-		if (path === "/events") return void this.#admit(response);
+		const mayStrike = mayWrite || this.tokenMayStrike;
+		if (path === "/events") return void this.#admit(response, mayStrike);
+		if (method === "POST" && !mayStrike)
+			return [403, "This link changes nothing. Open the first link of `balsa view --allow-writes`."];
 		if (path === "/strike") return this.#strike(query);
 		if (path === "/input")
 			return this.setInput ? [200, await this.setInput(query)] : [403, "Only emulated boards have inputs to set."];
@@ -142,7 +155,12 @@ export class ViewServer {
 			return [403, "This link changes no value. Open the first link of `balsa view --allow-writes`."];
 		if (method === "POST" && isCrossOrigin(request)) return [403, "Only the page of `balsa view` may change a value."];
 		if (this.overview === undefined) return [503, "No board has been found yet."];
-		if (path === "/keys") return json({ ...(await this.overview.keys()), mayWrite } satisfies KeysReply);
+		if (path === "/keys")
+			return json({
+				...(await this.overview.keys()),
+				mayWrite,
+				mayStrike: mayStrike && !!this.strike,
+			} satisfies KeysReply);
 		if (path === "/boards") return json(await this.overview.boards());
 		return (path === "/control" ? control : put)(this.overview, query);
 	}
@@ -159,14 +177,14 @@ export class ViewServer {
 		return [200, ""];
 	}
 
-	#admit(viewer: ServerResponse): void {
+	#admit(viewer: ServerResponse, mayStrike: boolean): void {
 		viewer.writeHead(200, { "content-type": "text/event-stream", "cache-control": "no-store" });
 		viewer.on("close", () => this.#viewers.delete(viewer));
-		this.#viewers.add(viewer);
+		this.#viewers.set(viewer, mayStrike);
 		const older = [...this.#older.values()]
 			.flat()
 			.map((event) => (event.type === "begin" ? { ...event, ms: this.#backlog[0].ms } : event));
-		send(viewer, [...older, ...this.#backlog]);
+		send(viewer, [...older, ...this.#backlog], mayStrike);
 	}
 }
 
@@ -188,7 +206,8 @@ async function put(overview: Overview, query: URLSearchParams): Promise<Reply> {
 	return [200, ""];
 }
 
-function send(viewer: ServerResponse, events: readonly StreamEvent[]): void {
+function send(viewer: ServerResponse, events: readonly StreamEvent[], mayStrike: boolean): void {
+	const shown = events.map((event) => (event.type === "begin" && !mayStrike ? { ...event, strikesUntilMs: 0 } : event));
 	if (viewer.writableLength > UNREAD_BYTES_MAX) viewer.destroy();
-	else viewer.write(`data: ${JSON.stringify(events)}\n\n`);
+	else viewer.write(`data: ${JSON.stringify(shown)}\n\n`);
 }

@@ -5,7 +5,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import axe from "axe-core";
-import type { Browser, Page } from "playwright-core";
+import type { Browser, Page, Route } from "playwright-core";
 import { DONE } from "../../../core/reasons.ts";
 import { BUILD } from "../../../host/paths.ts";
 import type { BalsaClient, Data } from "../../../platform/node/client/client.ts";
@@ -128,6 +128,20 @@ describeInBrowser("the overview", () => {
 		await page.keyboard.type("off\n");
 		await see(page, "li:has(:text-is('off')) .saved");
 		assert.equal(await get("pump/mode"), "off");
+	});
+
+	it("keeps what is typed while the value before it is saved, and then the keyboard's focus", async () => {
+		const held = Promise.withResolvers<Route>();
+		await page.route(/value\?/, held.resolve, { times: 1 });
+		await button(page, "Change pump/mode").tap();
+		await page.keyboard.type("eco\n");
+		const route = await held.promise;
+		await page.getByLabel("New value").fill("off");
+		await route.continue();
+		await see(page, "li:has(:text-is('eco')) .saved");
+		assert.deepEqual(await page.locator("[name=value]").evaluateAll((all) => all.map((one) => one.value)), ["off"]);
+		await page.keyboard.press("Enter");
+		await see(page, "li:has(:text-is('off')) [aria-label='Change pump/mode']:focus");
 	});
 
 	it("shows a blank that is typed or stored, and lets a person take it away", async () => {

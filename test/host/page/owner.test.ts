@@ -2,11 +2,13 @@
 import assert from "node:assert/strict";
 import { readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import axe from "axe-core";
 import jsQR from "jsqr";
 import type { Browser, Page } from "playwright-core";
 import { DONE } from "../../../core/reasons.ts";
 import { PROGRAM_CRASHED, PROGRAM_ENDED, PROGRAM_LEFT_OUT } from "../../../core/wire/records.ts";
+import { waitFor } from "../../../host/emulator/expect.ts";
 import { BUILD, ROOT } from "../../../host/paths.ts";
 import type { BalsaClient } from "../../../platform/node/client/client.ts";
 import { launch, newPage, visit } from "../../../scripts/harness/browser.ts";
@@ -22,6 +24,11 @@ const WAIT_MS = 60_000;
 const IDS = [1, 2, 3];
 const MARKUP = "<img src=x>";
 const [, ENTITIES] = /```json\n(.*?)```/s.exec(readFileSync(join(ROOT, "docs/page.md"), "utf8")) ?? [];
+
+const OLD = `data: ${JSON.stringify([
+	{ type: "begin", ms: 0, strikesUntilMs: 0, note: "" },
+	{ type: "checks", ms: 3_600_000, counts: {} },
+])}\n\n`;
 
 /** @returns what a camera reads in the block characters of a terminal */
 function scanned(output: string): string | undefined {
@@ -84,6 +91,21 @@ describeInBrowser("the owner's page", () => {
 	async function seeNothingAsCurrent(title: string): Promise<void> {
 		await seeTitle(title);
 		assert.equal(await page.locator(".well, .value, [role=switch], :text('Running')").count(), 0);
+	}
+
+	/** Waits until no board has been "Unknown" for two rounds of questions, which are as slow as on a poor Wi-Fi. */
+	async function seeSteadyBoards(): Promise<void> {
+		await page.route(/boards\?/, (route) => sleep(400).then(() => route.continue()));
+		for (let round = 0; round < 2; round++) await page.waitForResponse(/boards\?/);
+		await page.evaluate(`{
+			const card = document.querySelector("[aria-label=Boards]");
+			window.unknownMs = performance.now();
+			window.look = () => card.querySelector(".unknown") && (unknownMs = performance.now());
+			new MutationObserver(look).observe(card, { subtree: true, attributes: true });
+		}`);
+		const isSteady = () => page.evaluate("!look() && performance.now() > unknownMs + 7000");
+		await waitFor("steady boards", 2 * WAIT_MS, isSteady, Boolean);
+		await page.unrouteAll({ behavior: "wait" });
 	}
 
 	before(async () => {
@@ -246,6 +268,27 @@ describeInBrowser("the owner's page", () => {
 		await seeTitle("All is well");
 	});
 
+	it("says so in the picture of Raft while the command hangs", async () => {
+		const raft = await newPage(browser, PHONE);
+		const notice = raft.locator(".notice");
+		await visit(raft, links()[0].replace("#", "index.html#"));
+		await see(raft, ".node[data-role=leader]");
+		view.child.kill("SIGSTOP");
+		await notice.waitFor().finally(() => view.child.kill("SIGCONT"));
+		await notice.waitFor({ state: "detached" });
+		await raft.close();
+	});
+
+	it("shows the stream of a restarted command at once, although the one before it was an hour old", async () => {
+		const raft = await newPage(browser, PHONE);
+		await raft.route(/events/, (route) => route.fulfill({ contentType: "text/event-stream", body: OLD }));
+		await visit(raft, links()[0].replace("#", "index.html#"));
+		await see(raft, "[role=timer]:text-matches('^3[56]')");
+		await raft.unrouteAll();
+		await see(raft, ".node[data-role=leader]");
+		await raft.close();
+	});
+
 	it("revokes its links and their streams when their file is deleted", async () => {
 		const [old] = links();
 		const stream = await ask(old, "events");
@@ -281,6 +324,7 @@ describeInBrowser("the owner's page", () => {
 		await seeTitle("No answer from Cellar");
 		await seeAt("Pump", "Controlled by board 1");
 		await look("one-dead");
+		await seeSteadyBoards();
 		cluster.crash(2);
 		await see(page, ".unwell:text-is('waits for the others')");
 		await seeNothingAsCurrent("Pump has probably stopped");

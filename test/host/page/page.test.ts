@@ -11,7 +11,8 @@ import { linkText, PLAYGROUND } from "../../../sim/stream/link.ts";
 import type { Story } from "../../../sim/stream/titles.ts";
 import { Program } from "../../boards/program.ts";
 import { recorded } from "../../sim/recorded.ts";
-import { button, describeInBrowser, see, seeAllPanes } from "./panes.ts";
+import { ownPage } from "./own-page.ts";
+import { button, describeInBrowser, PHONE, see, seeAllPanes } from "./panes.ts";
 
 const CALM = linkText({
 	source: { ...PLAYGROUND, overrides: { ...PLAYGROUND.overrides, durationMs: 12_000 } },
@@ -70,6 +71,17 @@ describeInBrowser("the page", () => {
 		const caption = await page.locator(".caption p").innerText();
 		await page.unrouteAll();
 		assert.equal(caption, "Loading…");
+	});
+
+	it("says that it computes while a seed runs", async () => {
+		await open(CALM);
+		assert.doesNotMatch(await page.locator(".caption p").innerText(), /Computing/);
+		await page.route(/worker\.js/, () => {});
+		await page.keyboard.press("k");
+		await see(page, "main[aria-busy=true]");
+		const caption = await page.locator(".caption p").innerText();
+		await page.unrouteAll();
+		assert.match(caption, /Computing/);
 	});
 
 	it("has less than 400 KB with gzip", () => assert.ok(compressedBytes(pageFiles()) < 400_000));
@@ -165,10 +177,50 @@ describeInBrowser("the page", () => {
 			await see(page, `td:text-is('${cell}')`);
 		const driver = () => page.locator(".outputs:has-text('pump on')").getAttribute("data-id");
 		const first = await driver();
+		await button(page, "Step 4").click();
+		await see(page, `.node[data-id="${first}"][data-role=off]`);
+		assert.equal(await page.locator(".outputs").count(), 0);
 		await button(page, "Step 5").click();
 		await see(page, `.node[data-id="${first}"][data-role=off]`);
 		assert.notEqual(await driver(), first);
 		await see(page, "[role=log] .own:has-text('the pump is on')");
+	});
+
+	it("steps through a story one caption at a time", async () => {
+		await openStep("partition", 1);
+		for (const [name, step] of [
+			["Step forward", "2"],
+			["Step forward", "3"],
+			["Step back", "2"],
+		]) {
+			await button(page, name).click();
+			await drawn(page);
+			assert.equal(await page.locator(".caption [aria-current=true]").innerText(), step);
+		}
+	});
+
+	it("keeps the caption on a phone's screen, above the pane that it describes", async () => {
+		const phone = await newPage(browser, PHONE);
+		await visit(phone, `${server.url}#story=partition&at=6055`);
+		for (const pane of [".pane.ring", ".pane.logs"]) {
+			await phone.locator(pane).evaluate((one) => one.scrollIntoView({ block: "end" }));
+			const [caption, time, box] = await Promise.all(
+				[".caption", ".time", pane].map(async (one) => (await phone.locator(one).boundingBox()) ?? assert.fail()),
+			);
+			assert.ok(caption.y >= 0 && time.y + time.height <= box.y, pane);
+		}
+		await phone.screenshot({ path: "build/screenshots/story-phone.png" });
+		await phone.close();
+	});
+
+	it("words a boot and a single deleted entry in plain English", async () => {
+		await open("#story=figure-7&at=0");
+		const lines = recorded({ story: "figure-7" }).all("words");
+		for (const words of [/^boots \(boot number 2\)/, /^deletes entry \d+, which was/]) {
+			const { ms, text } = lines.findLast((line) => words.test(line.text)) ?? assert.fail(`${words}`);
+			await page.getByLabel("Moment").fill(`${ms}`);
+			await page.getByTitle(text).first().waitFor();
+		}
 	});
 
 	it("plays a story to its end by itself", async () => {
@@ -246,4 +298,6 @@ describeInBrowser("the page", () => {
 			program.child.kill();
 		}
 	});
+
+	describe("that the boards serve", () => ownPage(() => browser));
 });

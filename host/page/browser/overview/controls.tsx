@@ -1,5 +1,5 @@
 /** The entities: switches, numbers, choices and readings. A control shows what the boards have stored, not what was tapped. */
-import { useState } from "preact/hooks";
+import { useRef, useState } from "preact/hooks";
 import { isSensor } from "../../../../application/page/entity.ts";
 import { PRESS } from "../../../../application/recipes/press.ts";
 import type { EntityRow, KeysReply } from "../../../entities/model.ts";
@@ -79,17 +79,28 @@ interface Draft {
 	readonly setTyped: (typed: string | undefined) => void;
 }
 
+/** @returns a typed number as programs expect it, such as "0.5" for ",5" and "7" for "007". Other text stays */
+function numberIn(typed: string): string {
+	// Many keypads have only a comma. It is left alone, and so refused, where it could separate thousands.
+	const text = typed.trim().replace(/,(?!\d{3}$)/, ".");
+	const parts = /^(?:\+|(-))?(?=\.?\d)0*(\d*)(?:(\.\d+)|\.)?$/.exec(text);
+	return parts ? `${parts[1] ?? ""}${parts[2] || 0}${parts[3] ?? ""}` : text;
+}
+
 function Amount({ row: { max, min, name, unit, value = "" }, set, setTyped, typed }: Input<"number"> & Draft) {
+	const field = useRef<HTMLInputElement>(null);
 	const save = async (event: SubmitEvent) => {
 		event.preventDefault();
-		// This closes the keypad. The next tap then selects the number again, so that typing replaces it.
-		(event.target as HTMLFormElement).querySelector("input")?.blur();
-		// Many keypads have only a comma. It is left alone, and so refused, where it could separate thousands.
-		if (typed !== undefined && (await set(typed.trim().replace(/,(?!\d{3}$)/, ".")))) setTyped(undefined);
+		// A person may have typed on meanwhile.
+		if (typed !== undefined && (await set(numberIn(typed))) && field.current?.value === typed) setTyped(undefined);
 	};
+	// Enter counts as a click without `detail`, and keeps the focus. A tap closes the keypad. Either way, typing then
+	// replaces the number.
+	const leave = ({ detail }: MouseEvent) => (detail === 0 ? field.current?.select() : field.current?.blur());
 	return (
 		<form onSubmit={save}>
 			<input
+				ref={field}
 				type="text"
 				aria-label={name}
 				// The decimal keypad of an iPhone has no minus sign.
@@ -109,7 +120,9 @@ function Amount({ row: { max, min, name, unit, value = "" }, set, setTyped, type
 					<button type="button" onClick={() => setTyped(undefined)}>
 						Cancel
 					</button>
-					<button type="submit">Save</button>
+					<button type="submit" onClick={leave}>
+						Save
+					</button>
 				</div>
 			)}
 		</form>
@@ -123,13 +136,15 @@ export function Control({ keys, row, site }: { row: EntityRow; keys: KeysReply; 
 		setTyped(text);
 		if (saving.problem) dismiss();
 	};
-	const set = (value: string) => save({ key: row.key, value });
+	const has = (value: string) => (now: KeysReply) =>
+		now.entities.some((one) => one.key === row.key && one.value === value);
+	const set = (value: string) => save({ key: row.key, value }, row.type === "button" ? undefined : has(value));
 	const remark = remarkOn(row, keys, site);
 	return (
 		<li>
 			<div class="name">
 				<bdi class="title">{row.name}</bdi>
-				<Receipt {...saving} />
+				<Receipt {...(typed !== undefined && saving.phase === "saved" ? {} : saving)} />
 				{remark && <p class={Object.values(STOPPED).includes(remark) ? "caution" : "hint"}>{remark}</p>}
 			</div>
 			{!keys.isCurrent && typed === undefined ? (
@@ -143,8 +158,8 @@ export function Control({ keys, row, site }: { row: EntityRow; keys: KeysReply; 
 						<button
 							type="button"
 							aria-label={`Press ${row.name}`}
-							disabled={saving.phase !== undefined}
-							onClick={() => set(PRESS)}
+							aria-disabled={saving.phase !== undefined}
+							onClick={() => saving.phase ?? set(PRESS)}
 						>
 							Press
 						</button>

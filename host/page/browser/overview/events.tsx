@@ -1,18 +1,36 @@
 /** The last events, the newest first, under a line for each day. Times are in the phone's zone. */
-import { eventsIn, withPowerCuts } from "../../../entities/events.ts";
-import type { BoardRow, KeysReply } from "../../../entities/model.ts";
+import { REPEATS } from "../../../../application/events/room.ts";
+import { eventsIn, type SiteEvent, withPowerCuts } from "../../../entities/events.ts";
+import type { BoardRow, EntityRow, KeysReply } from "../../../entities/model.ts";
+import { listed } from "./site.ts";
 
 function dayOf(utcMs: number | null): string {
 	return utcMs ? new Date(utcMs).toLocaleDateString([], { dateStyle: "full" }) : "Time unknown";
+}
+
+/**
+ * Only the board that holds an event back knows of it. The boards hold back what keeps repeating, so a control that
+ * was often changed, and now has another value than its last event, gives that away.
+ */
+function lacksChange({ key, type, value }: EntityRow, events: readonly SiteEvent[]): boolean {
+	const changes = events.filter(({ kind, name }) => kind === "change" && name === key);
+	if (type === "button" || changes.length < REPEATS) return false;
+	return changes[0].text !== value && !changes[0].text.endsWith("…");
 }
 
 export function Events({ boards = [], keys }: { keys: KeysReply; boards: readonly BoardRow[] | undefined }) {
 	const names = Object.fromEntries(boards.flatMap(({ id, name }) => (name ? [[id, name]] : [])));
 	const events = withPowerCuts(eventsIn(keys.events ?? "", names, keys.entities), names).reverse();
 	const days = events.map(({ utcMs }) => dayOf(utcMs));
+	const changed = keys.entities.filter((row) => lacksChange(row, events)).map(({ name }) => name);
+	const notes = [
+		!keys.isCurrent && "Newer events may be missing.",
+		keys.hasLateEvents && "The list is behind, and will catch up.",
+		changed.length > 0 && `The list lacks the last change of ${listed(changed)}.`,
+	].filter(Boolean);
 	return (
 		<ul>
-			{!keys.isCurrent && <li class="hint">Newer events may be missing.</li>}
+			{notes.length > 0 && <li class="hint">{notes.join(" ")}</li>}
 			{events.map(({ kind, message, utcMs }, at) => (
 				<>
 					{days[at] !== days[at - 1] && <li class="hint value">{days[at]}</li>}

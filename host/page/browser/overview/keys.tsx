@@ -24,14 +24,12 @@ function Editor({ close, prefix, row, save, saving }: EditorProps) {
 	// A change that comes meanwhile must neither disturb the typing, nor be overwritten without a word.
 	const seen = useRef(row);
 	const [first] = useState(row?.value ?? "");
-	const [hasFailed, setFailed] = useState(false);
+	const [isSent, setSent] = useState(false);
 	const [overlooked, setOverlooked] = useState<readonly string[]>([]);
 	const form = useRef<HTMLFormElement>(null);
+	const texts = () => Array.from(form.current?.querySelectorAll("input") ?? [], ({ value }) => value);
 	// A phone adds a blank after a completed word, and a field does not show it.
-	const check = () => {
-		const texts = Array.from(form.current?.querySelectorAll("input") ?? [], ({ value }) => value);
-		setOverlooked(texts.filter((text) => visible(text) !== text));
-	};
+	const check = () => setOverlooked(texts().filter((text) => visible(text) !== text));
 	useLayoutEffect(() => {
 		check();
 		const input = form.current?.querySelector("input");
@@ -39,13 +37,16 @@ function Editor({ close, prefix, row, save, saving }: EditorProps) {
 		// Typing replaces the old value, but continues the prefix of a new key.
 		input?.setSelectionRange(input.name === "key" ? input.value.length : 0, input.value.length);
 	}, []);
-	if (hasFailed) seen.current = row;
+	if (isSent) seen.current = row;
 	const submit = async (event: SubmitEvent) => {
 		event.preventDefault();
 		const fields = new FormData(event.target as HTMLFormElement);
 		const [key, revision] = [row?.hex ?? hexOf(`${fields.get("key")}`), `${seen.current?.revision ?? 0}`];
-		if (await save({ key, revision, value: `${fields.get("value")}` })) close();
-		else setFailed(true);
+		const [value, sent] = [`${fields.get("value")}`, texts().join("\n")];
+		const isStored = ({ keys }: KeysReply) => keys.some((one) => one.hex === key && one.value === value);
+		setSent(true);
+		// A person may have typed on meanwhile.
+		if ((await save({ key, revision, value }, isStored)) && texts().join("\n") === sent) close();
 	};
 	return (
 		<form ref={form} onSubmit={submit} onInput={check}>
@@ -66,7 +67,7 @@ function Editor({ close, prefix, row, save, saving }: EditorProps) {
 			<p role="status" class="caution">
 				{overlooked.map((text) => `“${visible(text)}” has a blank or an invisible character. `)}
 			</p>
-			{hasFailed && saving.problem && <p role="alert">{saving.problem}</p>}
+			{isSent && saving.problem && <p role="alert">{saving.problem}</p>}
 		</form>
 	);
 }
@@ -77,9 +78,9 @@ export function Keys(reply: KeysReply) {
 	const [open, setOpen] = useState<string>();
 	const [changed, setChanged] = useState("");
 	const [saving, send] = useSaving("value", reply);
-	const save: Save = (fields) => {
+	const save: Save = (fields, isStored) => {
 		setChanged(fields["key"]);
-		return send(fields);
+		return send(fields, isStored);
 	};
 	const editor = { prefix, saving, save, close: () => setOpen(undefined) };
 	return (

@@ -7,9 +7,10 @@ import { Events } from "./events.tsx";
 import { Inputs } from "./inputs.tsx";
 import { Keys } from "./keys.tsx";
 import { loneSite, loneSummary, loneWork, type Outage } from "./lone.ts";
+import { followMoves } from "./moves.ts";
 import { isInTrouble } from "./readings.ts";
+import { Reminders } from "./reminders.tsx";
 import { TOKEN } from "./request.ts";
-import { Receipt, useSaving } from "./saving.tsx";
 import { BOARDS, KEYS, outage } from "./server.ts";
 import { holderName, isHeard, jobProblem, problemsOf, type Site, siteOf, UNKNOWN_SITE } from "./site.ts";
 import { ALSO_MAX, ASKING, detailOf, type Summary, stateOf, summaryOf, withAlarms } from "./summary.ts";
@@ -26,6 +27,11 @@ const REVOKED: Summary = {
 	tone: "unknown",
 	title: "This link no longer works",
 	advice: `Ask your installer for the new link, which “balsa ${ON_BOARD ? "page" : "view"}” prints.`,
+};
+const INCOMPLETE: Summary = {
+	tone: "unknown",
+	title: "This address is incomplete",
+	advice: "Open the whole link or its QR code, which your installer gets from “balsa page”.",
 };
 const CUT_OFF: Summary = {
 	tone: "unknown",
@@ -60,25 +66,6 @@ function Headline({ keys, summary: { advice, also, title, tone } }: { summary: S
 				<p>The last known values are from {since.toLocaleString([], { dateStyle: "medium", timeStyle: "short" })}.</p>
 			)}
 		</header>
-	);
-}
-
-function Reminders({ keys, reminds }: { keys: KeysReply; reminds: boolean | undefined }) {
-	const [saving, save] = useSaving("seen", keys);
-	if (!reminds && !saving.phase && !saving.problem) return null;
-	return (
-		<Card title="Reminders">
-			<ul>
-				<li>
-					<span class="name">Stop the reminders</span>
-					<Receipt {...saving} />
-					<button type="button" disabled={saving.phase !== undefined} onClick={() => save({})}>
-						Seen
-					</button>
-					<p class="hint">{saving.problem ?? "A problem stays listed until its cause is gone."}</p>
-				</li>
-			</ul>
-		</Card>
 	);
 }
 
@@ -189,6 +176,7 @@ function Messages({ lines }: { lines: readonly string[] }) {
 
 /** @param known undefined while the page does not know the present problems */
 function summarize(keys: KeysReply | undefined, known: Site | undefined, lone: Outage | undefined): Summary {
+	if (ON_BOARD && !TOKEN) return INCOMPLETE;
 	if (KEYS.status === 403) return REVOKED;
 	if (KEYS.status === 409 && ON_BOARD) return { tone: "unknown", title: "The page is not set up", advice: KEYS.text };
 	if (ON_BOARD && lone && known) return loneSummary(lone, known);
@@ -221,7 +209,6 @@ function Overview() {
 			<Headline summary={summary} keys={keys} />
 			<main aria-busy={summary === ASKING}>
 				{ON_BOARD && lone && <LoneWork {...lone} />}
-				{keys?.isCurrent && keys.mayWrite && <Reminders keys={keys} reminds={BOARDS.reply?.reminds} />}
 				{keys !== undefined && keys.entities.length > 0 && (
 					<Card title="Controls">
 						<ul>
@@ -233,10 +220,14 @@ function Overview() {
 							{ON_BOARD && site.problems.some(({ code }) => code === "PROGRAM_LEFT_OUT") && (
 								<li class="hint">If a change has stopped the program, undo it. The boards then try again.</li>
 							)}
-							{!keys.mayWrite && <li class="hint">This link cannot change anything.</li>}
+							{!keys.mayWrite && (
+								<li class="hint">This link cannot change {keys.mayStrike ? "values" : "anything"}.</li>
+							)}
 						</ul>
 					</Card>
 				)}
+				{/* Below the controls, so that it does not move them when it comes and goes. */}
+				{ON_BOARD && keys && <Reminders keys={keys} />}
 				<SiteAlarms {...site} />
 				{keys && <Jobs keys={keys} site={site} />}
 				{site.boards.length > 0 && (
@@ -256,7 +247,7 @@ function Overview() {
 						<Card title="Keys">
 							<Keys {...keys} />
 						</Card>
-						{BOARDS.reply?.outputs && (
+						{keys.mayStrike && BOARDS.reply?.outputs && (
 							<Card title="Inputs">
 								<Inputs ids={BOARDS.reply.boards.map(({ id }) => id)} />
 							</Card>
@@ -270,7 +261,9 @@ function Overview() {
 }
 
 function start(): void {
-	const draw = () => render(<Overview />, document.getElementById("page")!);
+	const page = document.getElementById("page")!;
+	const draw = () => render(<Overview />, page);
+	followMoves(page);
 	// A reply also grows old while nothing arrives, and while the phone sleeps.
 	setInterval(draw, DRAW_MS);
 	document.addEventListener("visibilitychange", draw);

@@ -168,6 +168,12 @@ function lineOf(problem: Problem, keys: KeysReply | undefined, site: Site): stri
 	return `${job} ${phrase === WORDS.UNKNOWN.phrase ? `has a problem on ${boards}` : phrase.replace(/:$/, "")}`;
 }
 
+/** @returns a line for one problem by itself */
+export function nameOf(problem: Problem, keys: KeysReply, site: Site): string {
+	if (isOfWork(problem)) return lineOf(problem, keys, site);
+	return troubleOf({ ...site, problems: [problem] })?.title ?? "";
+}
+
 /** Puts the program's alarms, the sensors that report trouble, and the problems of the work before the rest. */
 export function withAlarms(rest: Summary, keys: KeysReply | undefined, site: Site): Summary {
 	const problems = site.problems.filter((problem) => isOfWork(problem) && !isNotice(problem));

@@ -10,8 +10,8 @@ export function Palette({ player }: Props) {
 	if (!mayStrike)
 		return (
 			<p class="hint">
-				{player.isLive ? "The page causes no faults in this cluster." : "A story brings its own faults."} Cause your own
-				in the <a href={linkText({ source: PLAYGROUND })}>playground</a>.
+				{player.isLive ? "This link causes no faults in this cluster." : "A story brings its own faults."} Cause your
+				own in the <a href={linkText({ source: PLAYGROUND })}>playground</a>.
 			</p>
 		);
 	return (

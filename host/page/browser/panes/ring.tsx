@@ -47,7 +47,9 @@ function along([x, y]: Point, [toX, toY]: Point, part: number): Point {
 /** @returns what the node's application has switched on, or "" */
 function outputsOf({ ms, timeline }: Player, id: number): string {
 	const on = timeline.at("outputs", ms, id)?.on ?? [];
-	return on.length === 0 ? "" : `${on.join(", ").replaceAll(", pin", ",")} on`;
+	// The event of its outputs comes a moment after that of a board's death.
+	const isDead = timeline.at("node", ms, id)?.role === "off";
+	return on.length === 0 || isDead ? "" : `${on.join(", ").replaceAll(", pin", ",")} on`;
 }
 
 /** A label on the side of the node that its role leaves free. */
