@@ -106,8 +106,11 @@ class Sender implements Activity, Reminders {
 
 	get acknowledged(): Map<Problem, number> {
 		const seen = new Map<Problem, number>();
-		for (const entry of this.ledger.entries)
+		const { entries } = this.ledger;
+		for (let at = 0; at < entries.length; at++) {
+			const entry = entries[at];
 			if (entry.isSeen) seen.set(entry.problem, (entry.seenMs ?? -1) - this.savedState.bootMs);
+		}
 		return seen;
 	}
 
