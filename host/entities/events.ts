@@ -13,10 +13,11 @@ import {
 	TAKEOVER,
 	utcMsOf,
 } from "../../application/events/lines.ts";
+import { REPEATS } from "../../application/events/room.ts";
 import type { Pair } from "../../core/client/keys.ts";
 import { RESETS } from "../../core/text/resets.ts";
 import { METER_CODES, PROBLEM_CODES, THE_SITE } from "../../core/wire/problems.ts";
-import { type BoardNames, type Entity, visible } from "./model.ts";
+import { type BoardNames, type Entity, type EntityRow, visible } from "./model.ts";
 
 export interface SiteEvent {
 	/** Milliseconds since 1970; null if the board did not know the time. */
@@ -122,6 +123,17 @@ export function withPowerCuts(events: readonly SiteEvent[], boards: BoardNames):
 		const names = group.map(({ board }) => boards[board] ?? `board ${board}`).sort();
 		return group.length === 1 ? group[0] : { ...group[0], message: `The power came on (${names.join(", ")})` };
 	});
+}
+
+/**
+ * Only the board that holds an event back knows of it. The boards hold back what keeps repeating, so a control that
+ * was often changed, and now has another value than its last event, gives that away.
+ * @param events the newest first
+ */
+export function lacksChange({ key, type, value }: EntityRow, events: readonly SiteEvent[]): boolean {
+	const changes = events.filter(({ kind, name }) => kind === "change" && name === key);
+	if (type === "button" || changes.length < REPEATS) return false;
+	return changes[0].text !== value && !changes[0].text.endsWith("…");
 }
 
 /** @returns undefined if none of the keys is a shard */

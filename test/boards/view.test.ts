@@ -1,6 +1,5 @@
 /** `balsa view` and Chromium, with five boards that have a key. */
 import assert from "node:assert/strict";
-import { copyFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import type { Browser, Page } from "playwright-core";
 import { DONE } from "../../core/reasons.ts";
@@ -10,6 +9,7 @@ import type { BalsaClient } from "../../platform/node/client/client.ts";
 import { Boards } from "../../scripts/harness/boards/boards.ts";
 import { drawn, launch, newPage, visit } from "../../scripts/harness/browser.ts";
 import { freePort } from "../../scripts/harness/ports.ts";
+import { temporaryFolder } from "../folders.ts";
 import { button, describeInBrowser, see, seeAllPanes } from "../host/page/panes.ts";
 import { Program } from "./program.ts";
 
@@ -172,8 +172,14 @@ describeInBrowser("balsa view with five boards", () => {
 	});
 
 	it("with --share outlasts its cluster, and shows the next one under the same link", async () => {
-		const [folder, state] = [boards.folder, statePath(boards.folder)];
-		const program = balsa("view", "--share", join(folder, "links.json"), "--listen", `127.0.0.1:${await freePort()}`);
+		using folder = temporaryFolder();
+		const program = balsa(
+			"view",
+			"--share",
+			join(folder.path, "links.json"),
+			"--listen",
+			`127.0.0.1:${await freePort()}`,
+		);
 		await program.until(/revoke/);
 		await visit(page, `${/http\S+/.exec(program.output)}`.replace("#", "index.html#"));
 		await see(page, "td:text-is('swordfish')");
@@ -183,13 +189,11 @@ describeInBrowser("balsa view with five boards", () => {
 		await see(page, ".notice");
 		boards = await Boards.start("view", true);
 		client = await boards.open();
-		copyFileSync(statePath(boards.folder), state);
 		await put("door/state", "new");
 		await see(page, "main:not(:has(.notice)) td:text-is('new')");
 		await page.getByRole("link", { name: "Overview" }).click();
 		await see(page, ".value:text-is('new')");
 		program.child.kill();
 		await program.ended();
-		rmSync(folder, { recursive: true });
 	});
 });

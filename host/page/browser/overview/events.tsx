@@ -1,21 +1,10 @@
 /** The last events, the newest first, under a line for each day. Times are in the phone's zone. */
-import { REPEATS } from "../../../../application/events/room.ts";
-import { eventsIn, type SiteEvent, withPowerCuts } from "../../../entities/events.ts";
-import type { BoardRow, EntityRow, KeysReply } from "../../../entities/model.ts";
+import { eventsIn, lacksChange, withPowerCuts } from "../../../entities/events.ts";
+import type { BoardRow, KeysReply } from "../../../entities/model.ts";
 import { listed } from "./site.ts";
 
 function dayOf(utcMs: number | null): string {
 	return utcMs ? new Date(utcMs).toLocaleDateString([], { dateStyle: "full" }) : "Time unknown";
-}
-
-/**
- * Only the board that holds an event back knows of it. The boards hold back what keeps repeating, so a control that
- * was often changed, and now has another value than its last event, gives that away.
- */
-function lacksChange({ key, type, value }: EntityRow, events: readonly SiteEvent[]): boolean {
-	const changes = events.filter(({ kind, name }) => kind === "change" && name === key);
-	if (type === "button" || changes.length < REPEATS) return false;
-	return changes[0].text !== value && !changes[0].text.endsWith("…");
 }
 
 export function Events({ boards = [], keys }: { keys: KeysReply; boards: readonly BoardRow[] | undefined }) {
