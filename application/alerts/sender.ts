@@ -104,6 +104,16 @@ class Sender implements Activity, Reminders {
 		return !this.isOver && remindMs < Infinity && entries.some(({ next }) => next === "reminder");
 	}
 
+	get acknowledged(): Map<Problem, number> {
+		const seen = new Map<Problem, number>();
+		const { entries } = this.ledger;
+		for (let at = 0; at < entries.length; at++) {
+			const entry = entries[at];
+			if (entry.isSeen) seen.set(entry.problem, (entry.seenMs ?? -1) - this.savedState.bootMs);
+		}
+		return seen;
+	}
+
 	get areShared(): boolean {
 		return this.ledger.entries.every(({ recorded, state }) => state !== SEEN || recorded === SEEN);
 	}
@@ -126,6 +136,7 @@ class Sender implements Activity, Reminders {
 	end(seenMs: number): void {
 		for (const entry of this.ledger.remindMs < Infinity ? this.ledger.entries : [])
 			if (entry.status === "active" && entry.statusMs <= this.savedState.bootMs + seenMs) {
+				if (!entry.isSeen) entry.seenMs = this.nowMs;
 				entry.acknowledge();
 				if (entry.state === SEEN) this.tell(entry);
 			}
