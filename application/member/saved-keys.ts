@@ -30,7 +30,7 @@ const GATHER_MS = 18_000;
  * takes the place of GATHER_MS. The pause is short of a minute, and long enough for the flash to last ten years.
  */
 const SAVES_AT_ONCE = 16;
-const PAUSE_MS = 3 * GATHER_MS;
+export const PAUSE_MS = 3 * GATHER_MS;
 
 /** The most turns of the node that a read waits for the replay of the log. */
 const TURNS_MAX = 1000;
@@ -52,6 +52,13 @@ function savedIndex({ memos }: Host, member: Member): number {
 		memos?.write(SETTING, "");
 	}
 	return member.journal.snapshotIndex;
+}
+
+/** Lets the next boot read all that the node has applied. Safe mode needs it, which does not know the program's prefixes. */
+export function saveAllKeys(host: Host): void {
+	const member = host.node?.member;
+	if (member && committedOf(host) !== null && savedIndex(host, member) < member.raft.appliedIndex)
+		host.memos?.write(SETTING, noteOf(member, member.raft.appliedIndex));
 }
 
 export class SavedKeys {
@@ -164,7 +171,7 @@ export class SavedKeys {
 		const { host, unsavedIndex } = this;
 		const member = host.node?.member;
 		if (!member || committedOf(host) === null || member.raft.appliedIndex < unsavedIndex) return Infinity;
-		if (savedIndex(host, member) < unsavedIndex) host.memos?.write(SETTING, noteOf(member, member.raft.appliedIndex));
+		if (savedIndex(host, member) < unsavedIndex) saveAllKeys(host);
 		// Pay also if the save of another prefix has done the work. Otherwise the two would spend their tokens in turn.
 		this.paidMs = Math.min(Math.max(this.paidMs, nowMs), nowMs + SAVES_AT_ONCE * PAUSE_MS) + PAUSE_MS;
 		this.saveMs = savedIndex(host, member) < unsavedIndex ? this.takeSnapshot(member, nowMs) : Infinity;

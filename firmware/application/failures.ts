@@ -1,6 +1,7 @@
 /** What a board remembers of its program's failures from one boot to the next, and what it lists of them. */
 import { hasJoined } from "../../application/member/roster.ts";
-import type { Runtime } from "../../application/runtime/runtime.ts";
+import { PAUSE_MS, saveAllKeys } from "../../application/member/saved-keys.ts";
+import { LOOK_MS, type Runtime } from "../../application/runtime/runtime.ts";
 import {
 	FIRMWARE_PHASE,
 	FIRMWARE_RECEIVED_BYTES,
@@ -80,9 +81,11 @@ export class Failures extends Crashes {
 		return Number(this.store.read(CRASH_REVISION) || Infinity);
 	}
 
-	/** @returns the failure for the list of problems. The restart of a retry is no new crash */
+	/** Call it once a second. @returns the failure for the list of problems. The restart of a retry is no new crash */
 	reviewFailure({ host, nowMs }: Runtime): ProgramState | undefined {
 		const { failure } = this;
+		// Otherwise `lastKnown` would give the next try the value that has crashed it, although a person has corrected that.
+		if (this.isLeftOut && nowMs % PAUSE_MS < LOOK_MS) saveAllKeys(host);
 		if (failure?.kind !== PROGRAM_CRASHED || !this.isLastTry || this.store.read(RETRIES) === "") return failure;
 		if (!hasJoined(host)) return undefined;
 		if (nowMs < PROBATION_MS) return { ...failure, kind: PROGRAM_LEFT_OUT };
@@ -176,6 +179,7 @@ export class Failures extends Crashes {
 		const received = platform.firmware.state(FIRMWARE_RECEIVED_BYTES);
 		if (received !== receivedBefore) return void platform.timers.set(() => this.retry(retries, received), CALM_MS);
 		this.print("the board restarts to try its program again");
+		if (this.runtime) saveAllKeys(this.runtime.host);
 		this.onCrash(this.failure?.error ?? "");
 		this.planRetry();
 		this.noteIfPossible(`${retries}`, RETRIES);

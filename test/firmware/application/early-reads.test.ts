@@ -112,6 +112,33 @@ describe("a program after a power cut", () => {
 			await assert.rejects(untilOn(boards), /still does not hold/);
 			assert.deepEqual([bootsOf(boards), boards.high(6).length], [[3, 3, 3], 0]);
 		});
+
+		const NEXT_BOOTS: Record<string, (boards: Boards) => unknown> = {
+			"the retry": (boards) => boards.setWifi(false),
+			"a power cut": (boards) => blackout(boards, 20_000),
+		};
+		for (const [name, boot] of Object.entries(NEXT_BOOTS))
+			it(`has a value that was corrected in safe mode, after ${name} without a router`, async () => {
+				// The program has the time to save the typo.
+				const code = `const known = lastKnown(cluster, "mode");
+						const check = () => { if (known.get("mode") === "typo") throw new Error("typo"); };
+						check(); Timer.set(check, 40_000); cluster.output(6).write(known.get("mode") === "auto");`;
+				const boards = await start(code);
+				const put = (value: string) => boards.wait(boards.all[0].cluster.put("mode", value));
+				await boards.advance(5000);
+				await put("typo");
+				await boards.until(() => boards.all.every(isInSafeMode), 3 * MINUTE);
+				await boards.advance(10_000);
+				await put("auto");
+				await boards.advance(MINUTE);
+				const boots = bootsOf(boards);
+				await boot(boards);
+				await boards.until(() => boards.high(6).length === boots.length, 6 * MINUTE);
+				assert.deepEqual(
+					bootsOf(boards),
+					boots.map((count) => count + 1),
+				);
+			});
 	});
 
 	describe("with the option radio", () => {
