@@ -110,9 +110,11 @@ export class Ledger {
 
 	/** Applies what another board has stored or told (gossip.ts). */
 	adopt(entry: Entry, state: State, isOld: boolean, nowMs: number): void {
-		const isPost = !isOld && state !== entry.state && state !== UNCERTAIN && state !== SEEN;
+		// A "Seen" that has waited for the first post follows it so soon that a board may read both as one change.
+		const news = state === SEEN && !isSent(entry.state) && !isSent(entry.recorded) ? SENT : state;
+		const isPost = !isOld && news !== entry.state && news !== UNCERTAIN && news !== SEEN;
 		if (isPost) {
-			this.spend(entry, state === UNSENT ? "end" : state === SENT ? "begin" : "reminder", 1, nowMs);
+			this.spend(entry, news === UNSENT ? "end" : news === SENT ? "begin" : "reminder", 1, nowMs);
 			this.backoff.reset(nowMs + HANDOVER_MS);
 			this.othersMs = nowMs;
 			if (!this.current) this.unanswered = undefined;

@@ -137,6 +137,17 @@ describe("the pace of posts", () => {
 			assert.equal(ledger.due(MINUTE_MS, { turnMs: (_, readyMs) => readyMs })?.next, isDue ? "end" : undefined);
 		});
 
+	it('does not remind of a standing alarm whose post and "Seen" it has read as one change', () => {
+		const ledger = new Ledger();
+		ledger.pace.count("2 ALARM pit", 12, 1);
+		ledger.read(0, new Map([["2 ALARM pit", UNCERTAIN]]), true, 1);
+		ledger.see([PIT], () => "cleared", MINUTE_MS);
+		while (ledger.countNext(MINUTE_MS));
+		ledger.read(0, new Map([["2 ALARM pit", SEEN]]), false, 9 * MINUTE_MS);
+		ledger.followCauses({ isEnding: () => false }, 12 * MINUTE_MS);
+		assert.deepEqual([ledger.entries[0].outlastsChatter, ledger.entries[0].next], [true, undefined]);
+	});
+
 	it("forgets that an alarm has chattered after two days", () => {
 		const posts = postsOf(2 * DAY + 120, (minute) => (minute % 2 === 0 && minute % (2 * DAY + 100) < 60 ? [PIT] : []));
 		assert.equal(posts.filter(({ kind, minute }) => minute > DAY && kind === "begin").length, 10);
