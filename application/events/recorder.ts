@@ -35,6 +35,7 @@ import {
 import { type Notice, Notices } from "./notices.ts";
 import { bytesOfLines, type Edit, lastSerialOf, linesOf, REPEATS, type Shards, withChange, withLine } from "./room.ts";
 import { Takeovers } from "./takeovers.ts";
+import { Undated } from "./undated.ts";
 
 /**
  * The rate limit for storing events: a burst of this many writes, and then one per PAUSE_MS. An event that keeps
@@ -44,9 +45,7 @@ const BURST = 48;
 const PAUSE_MS = 600_000;
 /** How long to wait before retrying a write for which the store or the list of events had no room. */
 const NO_ROOM_MS = 60_000;
-/**
- * How long unwritten events wait for the clock to be set, once the board has a leader. Then they get no time of day.
- */
+/** How long unwritten events wait for the clock once the board has a leader. Then they get their time in a second write. */
 const CLOCK_MS = 10_000;
 /**
  * If two checks for events are this far apart, the board was stalled and may have missed a loss of the leader. It then
@@ -97,6 +96,8 @@ class EventWriter extends BackgroundRequest implements Activity, EventList {
 	private lookedMs = 0;
 	/** With many problems, the stored events are parsed one turn before a write. No other turn keeps them, to save RAM. */
 	private parsed: Shards | undefined = undefined;
+	/** It exists only while listed events wait for the clock. */
+	declare private undated?: Undated;
 
 	constructor(runtime: Runtime, restart: string) {
 		super(runtime);
@@ -228,6 +229,36 @@ class EventWriter extends BackgroundRequest implements Activity, EventList {
 			this.payer = isAlarm(all[at]) ? this.alarmWrites : this.writes;
 			if (nowMs >= this.payer.freeMs(BURST)) return this.record(all[at], view, nowMs);
 		}
+		if (this.undated) this.addTimes(this.undated, view, nowMs);
+	}
+
+	/**
+	 * The time of day; 0 while it is unknown, and undefined without `timeOfDay`. To import the class of its clock would add
+	 * that code to programs that do not use it.
+	 */
+	private get timeMs(): number | undefined {
+		const activities = this.runtime.activities as Keeper[];
+		for (let at = 0; at < activities.length; at++) if (activities[at].utcMs) return activities[at].utcMs();
+		return undefined;
+	}
+
+	/** @returns the stored events; undefined if the turn has no time left to use them */
+	private parse(view: View): Shards | undefined {
+		if (this.parsed) return this.parsed;
+		const shards = this.shardsIn(view).map((text) => (text === undefined ? text : linesIn(text)));
+		if (!this.isCrowded) return shards;
+		this.parsed = shards;
+		return undefined;
+	}
+
+	private addTimes(undated: Undated, view: View, nowMs: number): void {
+		const utcMs = this.timeMs;
+		this.payer = this.writes;
+		const shards = utcMs && nowMs >= this.payer.freeMs(BURST) && this.parse(view);
+		if (!shards) return;
+		const edit = undated.date(shards, utcMs - nowMs);
+		if (edit) this.write(view, edit, nowMs);
+		else delete this.undated;
 	}
 
 	/**
@@ -240,22 +271,20 @@ class EventWriter extends BackgroundRequest implements Activity, EventList {
 	}
 
 	private record(notice: Notice, view: View, nowMs: number): void {
-		const { notices } = this;
-		// Find the clock of `timeOfDay` among the runtime's background tasks by its `utcMs` field. Importing its class
-		// would add its code to programs that do not use it.
-		const utcMs = (this.runtime.activities as Keeper[]).find((one) => one.utcMs)?.utcMs();
+		const { notices, timeMs: utcMs } = this;
 		if (utcMs === 0 && nowMs < this.steadyMs + CLOCK_MS) return;
-		const shards = this.parsed ?? this.shardsIn(view).map((text) => (text === undefined ? text : linesIn(text)));
-		if (this.isCrowded && !this.parsed) {
-			this.parsed = shards;
-			return;
-		}
+		const shards = this.parse(view);
+		if (!shards) return;
 		const lines = linesOf(shards);
 		const alike = lines.filter((line) => line.name === notice.name);
 		const repeats = alike.filter((line) => isSameCause(line, notice));
 		const standing = repeats.find(({ end }) => end === STANDING);
 		const serial = 1 + lines.reduce((last, line) => Math.max(last, lastSerialOf(line)), 0);
-		const stamp = stampOf(serial, utcMs ? utcMs - (nowMs - notice.eventMs(this.steadyMs)) : 0);
+		const eventMs = notice.eventMs(this.steadyMs);
+		const stamp =
+			utcMs === 0
+				? (this.undated ??= new Undated()).add(shards, notice, serial, eventMs)
+				: stampOf(serial, utcMs ? utcMs - (nowMs - eventMs) : 0);
 		// Add the end time to the problem's event. If a fault of a `fairShare` meter ended only because its board stopped
 		// reading the meter, also clear the event's text, to tell that from a real recovery.
 		const ending = this.list.isUnwatched(notice) ? { end: stamp, text: "" } : { end: stamp };

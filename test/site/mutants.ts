@@ -61,7 +61,7 @@ export const MUTANTS: readonly { readonly name: string; readonly seed: number; r
 	{
 		name: "an event gets the time of its write",
 		seed: 3,
-		edit: { in: "EventWriter.record", find: "nowMs - notice.eventMs(this.steadyMs)", replace: "0" },
+		edit: { in: "EventWriter.record", find: "nowMs - eventMs", replace: "0" },
 	},
 ];
 

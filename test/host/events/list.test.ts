@@ -95,6 +95,30 @@ describe("the list of events", function () {
 		);
 	});
 
+	for (const lacking of ["setWifi", "setInternet"] as const)
+		it(`gets the true times of a power cut's events when the clock comes late, after ${lacking}`, async () => {
+			const { alarm, boards, events } = await site();
+			const { length } = await events();
+			const fromMs = boards.network.startMs + boards.nowMs;
+			for (const board of boards.all) board.powerOn();
+			boards.setInternet(false);
+			boards[lacking](false);
+			await boards.advance(20_000);
+			boards.setWifi(true);
+			for (const text of lacking === "setInternet" ? ["wet", undefined] : []) {
+				alarm(2, "floor", text);
+				await boards.advance(MINUTE_MS);
+			}
+			await boards.advance(20_000);
+			boards.setInternet(true);
+			await boards.advance(5 * MINUTE_MS);
+			const told = (await events())
+				.slice(length)
+				.map(({ message, utcMs }) => `${utcMs && Math.abs(Math.round((utcMs - fromMs) / 20_000))} ${message}`);
+			const floor = lacking === "setInternet" ? ["1 floor: wet (board 2)", "4 Over: floor (board 2)"] : [];
+			assert.deepEqual(told.sort(), [...BOOTS.map((boot) => `0 ${boot}`), ...floor]);
+		});
+
 	for (const [raisers, awayMs] of [
 		[[1, 2], 90_000],
 		[[1, 2], 53_000],
