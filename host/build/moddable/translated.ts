@@ -22,7 +22,7 @@ const INNER = [
 	/^core\/(client|journal|lsm|raft|replica|secure|store|text|wire)\/(?!recipes)/,
 	/^core\/[\w-]+\.ts$/,
 	/^application\/(alerts|events|member|page|problems|remote|time)\//,
-	/^application\/\w+\/(background-request|call-queue|expiry|key-set|presence|promised|token-bucket|waiting)\.ts/,
+	/^application\/\w+\/(background-request|call-queue|expiry|key-set|note|presence|promised|token-bucket|waiting)\.ts/,
 	/^application\/job\/(drain|fitness|follower|lease|rests|saved-faults)\.ts/,
 ];
 
