@@ -5,6 +5,7 @@
  */
 import type { Host } from "../access/host.ts";
 import type { SavedAlarms } from "../problems/saved-alarms.ts";
+import { Note, readNote } from "../runtime/note.ts";
 import { type Entry, UNSENT } from "./entry.ts";
 import type { Ledger } from "./ledger.ts";
 import type { SavedPace } from "./pace.ts";
@@ -14,6 +15,8 @@ const MEMO = "alertsMemo";
 /** How often the total uptime is saved while there are problems. A restart loses at most this much of it. */
 const CLOCK_MS = 60_000;
 const ENTRIES_MAX = 12;
+/** Each post writes twice, so this burst outlasts a bad night. After it, a change waits for a later save of the clock. */
+const WRITES_AT_ONCE = 960;
 const EMPTY = "[[0,0,[],1],[],0,0,0,null,[],null]";
 
 /**
@@ -22,23 +25,24 @@ const EMPTY = "[[0,0,[],1],[],0,0,0,null,[],null]";
  */
 type Saved = { 1: [id: string, sentMs: number][]; 5?: SavedPace; 6?: string[][]; 7?: string };
 
-export class SavedAlertState {
+export class SavedAlertState extends Note {
 	/** The board's total uptime over all earlier boots. */
 	readonly bootMs: number;
 	readonly alarms: SavedAlarms;
-	private readonly settings: Host["memos"];
+	private readonly host: Host;
 	private readonly ledger: Ledger;
 	private clockMs: number;
 	/** The saved times of the last posts, until the board has read from the store what was posted. */
 	private times: Saved[1] = [];
 
-	constructor({ memos: settings }: Host, ledger: Ledger, alarms: SavedAlarms) {
-		this.settings = settings;
+	constructor(host: Host, ledger: Ledger, alarms: SavedAlarms) {
+		super();
+		this.host = host;
 		this.ledger = ledger;
 		this.alarms = alarms;
-		this.bootMs = this.clockMs = Number(settings?.read(CLOCK)) || 0;
+		this.bootMs = this.clockMs = Number(readNote(host, CLOCK)) || 0;
 		try {
-			const { 1: entries, 5: pace, 6: held = [], 7: unanswered }: Saved = JSON.parse(settings?.read(MEMO) || EMPTY);
+			const { 1: entries, 5: pace, 6: held = [], 7: unanswered }: Saved = JSON.parse(readNote(host, MEMO) || EMPTY);
 			if (pace && this.bootMs > 0) ledger.pace.saved = pace;
 			// Count a post that the restart has interrupted. Otherwise one that causes a brownout would repeat without limit.
 			if (unanswered) ledger.spend(ledger.entryOf(unanswered), "begin", 1, this.bootMs);
@@ -74,9 +78,9 @@ export class SavedAlertState {
 		const times = this.times.length > 0 ? this.times : sent.map(({ id, sentMs }) => [id, sentMs]);
 		const lines = [...open.map(({ id }) => [id, 0]), ...times].slice(0, ENTRIES_MAX);
 		const text = JSON.stringify([[0, 0, [], 1], lines, 0, 0, 0, pace.saved, this.alarms.update(), unanswered]);
-		if (text === (this.settings?.read(MEMO) || EMPTY)) return;
+		if (text === (readNote(this.host, MEMO) || EMPTY) || nowMs < this.freeMs(WRITES_AT_ONCE)) return;
 		this.saveClock(nowMs);
-		this.settings?.write(MEMO, text);
+		this.write(this.host, MEMO, text, nowMs);
 	}
 
 	/** Saves the total uptime while it matters, a new alarm with it, and the end of a saved alarm at once. */
@@ -89,6 +93,6 @@ export class SavedAlertState {
 
 	private saveClock(nowMs: number): void {
 		this.clockMs = nowMs;
-		this.settings?.write(CLOCK, String(nowMs));
+		this.host.memos?.write(CLOCK, String(nowMs));
 	}
 }

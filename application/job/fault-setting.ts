@@ -12,6 +12,8 @@
 import { crc32c, utf8Of } from "../../core/bytes.ts";
 import { FIRMWARE_RUNNING } from "../../core/ports.ts";
 import type { Host } from "../access/host.ts";
+import { type Note, readNote } from "../runtime/note.ts";
+import type { Runtime } from "../runtime/runtime.ts";
 import { isOnTrial } from "./trial.ts";
 
 export const SETTING = "faults";
@@ -67,7 +69,7 @@ function markOf(text: string): number {
 
 /** @returns the setting's faults, without those that began under an image which was refused */
 export function readFaults(host: Host): SavedFault[] {
-	const lines = (host.memos?.read(SETTING) ?? "").split("\n");
+	const lines = readNote(host, SETTING).split("\n");
 	const { 0: image, 1: isTentative, 2: rows }: Head = lines[0].startsWith("[") ? JSON.parse(lines[0]) : [0, 0, []];
 	const isSameImage = image === runningImage(host);
 	const isRefused = isTentative && (!isSameImage || isOnTrial(host));
@@ -97,14 +99,6 @@ function faultOfLine({ name, text }: Line): SavedFault {
 	return { name, slot: 0, pin: NO_PIN, cause, saved: text, inherited: text, isOfAnyLoad: true };
 }
 
-/** The engine's own encoder would take flash in each image. */
-function jsonOf(value: unknown): string {
-	if (Array.isArray(value)) return `[${value.map(jsonOf)}]`;
-	const escaped = (character: string) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`;
-	// biome-ignore lint/suspicious/noControlCharactersInRegex: JSON escapes exactly these
-	return typeof value === "string" ? `"${value.replace(/["\\\x00-\x1f]/g, escaped)}"` : `${value}`;
-}
-
 function encode(image: number, isTentative: boolean, faults: readonly SavedFault[], lengthMax: number): string {
 	const cut = (text: string | undefined) => text?.slice(0, lengthMax).split("\n").join(" ") ?? null;
 	const rows = faults.map(({ cause, inherited, name, pin, saved, slot }): Row => {
@@ -113,20 +107,22 @@ function encode(image: number, isTentative: boolean, faults: readonly SavedFault
 		if (cut(inherited) !== cut(saved)) row.push(cut(inherited));
 		return row;
 	});
-	return rows.length === 0 ? "" : jsonOf([image, Number(isTentative), rows]);
+	return rows.length === 0 ? "" : JSON.stringify([image, Number(isTentative), rows]);
 }
 
 /**
  * Replaces the setting, with shorter texts if the whole ones do not fit.
  * @returns false if the setting is as it was
  */
-export function writeFaults(host: Host, faults: readonly SavedFault[], isTentative: boolean): boolean {
-	const { memos } = host;
-	if (!memos) return true;
+export function writeFaults(
+	note: Note,
+	{ host, nowMs }: Runtime,
+	faults: readonly SavedFault[],
+	isTentative: boolean,
+): boolean {
 	return [TEXT_LENGTH_MAX, SHORT_TEXT_LENGTH].some((lengthMax) => {
 		const text = encode(runningImage(host), isTentative, faults, lengthMax);
-		if (lengthMax === TEXT_LENGTH_MAX && utf8Of(text, true).byteLength > BYTES_MAX) return false;
-		memos.write(SETTING, text);
-		return memos.read(SETTING) === text;
+		const fits = lengthMax < TEXT_LENGTH_MAX || utf8Of(text, true).byteLength <= BYTES_MAX;
+		return fits && note.write(host, SETTING, text, nowMs);
 	});
 }

@@ -1,28 +1,13 @@
-/**
- * The faults of all jobs of a board: one for each load and cause. They outlast restarts and updates (fault-setting.ts).
- *
- * The beginning of a fault is always saved at once. So are its end and a new text, unless that same change keeps coming.
- * It is then saved once it has lasted, which bounds the wear of the flash, and at worst brings an ended fault back:
- *
- *   fault   ──┐█┌─┐█┌─ … ─┐█┌─┐█┌─┐█┌───────────────
- *   saved   ──┐█┌─┐█┌─ … ─┐█████████████████████┌───
- *             ├─ a burst ─┤         ├─ LASTING ─┤
- */
+/** The faults of all jobs of a board: one for each load and cause. They outlast restarts and updates (fault-setting.ts). */
 import { bytesOf } from "../../core/client/recipes/names.ts";
 import { FIRMWARE_PHASE, PHASE_CONFIRMED } from "../../core/ports.ts";
+import { LASTING_MS, Note, readNote } from "../runtime/note.ts";
 import type { Activity, Runtime } from "../runtime/runtime.ts";
-import { TokenBucket } from "../runtime/token-bucket.ts";
 import { checksumOf, NO_PIN, readFaults, type SavedFault, SETTING, WATCHDOG, writeFaults } from "./fault-setting.ts";
 import type { Outputs } from "./output.ts";
 import { ResetKey } from "./reset-key.ts";
 import { isOnTrial } from "./trial.ts";
 
-/** Each kind of change is saved at once this many times in a row, and then once in PAUSE_MS. */
-const BURST = 8;
-const PAUSE_MS = 4 * 3_600_000;
-const LASTING_MS = 600_000;
-/** Further kinds of change share the limit of the last one. */
-const KINDS_MAX = 32;
 const NOT_IN_THIS_BOOT = -1;
 
 /** What this file needs of a `Campaign`. */
@@ -75,7 +60,7 @@ export class SavedFaults implements Activity {
 	/** When to repeat a write that has failed; Infinity if the last one has succeeded. */
 	retryMs = Infinity;
 	private readonly runtime: Runtime;
-	private limits: { readonly kind: string; readonly bucket: TokenBucket }[] = [];
+	private readonly note = new Note();
 	private readonly resetKey = new ResetKey();
 	/** True if what has begun under the running image ends when another image boots. */
 	private isTentative: boolean;
@@ -100,7 +85,7 @@ export class SavedFaults implements Activity {
 
 	/** @returns undefined if the board has had no fault */
 	static find(runtime: WithFaults): SavedFaults | undefined {
-		return runtime.faults ?? (runtime.host.memos?.read(SETTING) ? SavedFaults.of(runtime) : undefined);
+		return runtime.faults ?? (readNote(runtime.host, SETTING) ? SavedFaults.of(runtime) : undefined);
 	}
 
 	/** Call it when the program has made a job. */
@@ -164,14 +149,7 @@ export class SavedFaults implements Activity {
 	/** Each text has limits of its own, so that one that flaps never delays a latch or its reset. Numbers do not count. */
 	private maySave({ cause, name, saved, slot, text }: Fault, nowMs: number): boolean {
 		const kind = `${name} ${slot} ${cause} ${(text ?? `end of ${saved}`).slice(0, 120).replace(/[-.\d]+/g, "")}`;
-		this.limits = this.limits.filter(({ bucket }) => bucket.paidMs > nowMs);
-		const { limits } = this;
-		if (limits.length < KINDS_MAX && !limits.some((one) => one.kind === kind))
-			limits.push({ kind, bucket: new TokenBucket(PAUSE_MS) });
-		const { bucket } = limits.find((one) => one.kind === kind) ?? limits[KINDS_MAX - 1];
-		if (nowMs < bucket.freeMs(BURST)) return false;
-		bucket.spend(nowMs);
-		return true;
+		return this.note.admits(kind, nowMs);
 	}
 
 	private save(fault: Fault): void {
@@ -183,7 +161,7 @@ export class SavedFaults implements Activity {
 	private write(): void {
 		const { runtime } = this;
 		if (this.isConfirmed) this.isTentative = false;
-		const isSaved = writeFaults(runtime.host, this.all, this.isTentative);
+		const isSaved = writeFaults(this.note, runtime, this.all, this.isTentative);
 		if (!isSaved && this.retryMs === Infinity)
 			runtime.host.print(
 				"the settings have no room for the faults of the jobs, so a restart would undo the last change",

@@ -288,8 +288,8 @@ export const EPISODE_MUTANTS = [
 		seed: 55,
 		edit: {
 			in: "SavedFaults.write",
-			find: "writeFaults(runtime.host, this.all, this.isTentative)",
-			replace: "writeFaults(runtime.host, [], this.isTentative)",
+			find: "writeFaults(this.note, runtime, this.all, this.isTentative)",
+			replace: "writeFaults(this.note, runtime, [], this.isTentative)",
 		},
 	},
 ] as const;
