@@ -23,7 +23,7 @@ const INNER = [
 	/^core\/[\w-]+\.ts$/,
 	/^application\/(alerts|events|member|page|problems|remote|time)\//,
 	/^application\/\w+\/(background-request|call-queue|expiry|key-set|note|presence|promised|token-bucket|waiting)\.ts/,
-	/^application\/job\/(drain|fitness|follower|lease|rests|saved-faults)\.ts/,
+	/^application\/job\/(drain|fault-key|fitness|follower|lease|rests|saved-faults)\.ts/,
 ];
 
 /** A module with natives stays as it is. So does one without exports, which is there only for what its top level does. */
