@@ -68,8 +68,8 @@ function markOf(text: string): number {
 }
 
 /** @returns the setting's faults, without those that began under an image which was refused */
-export function readFaults(host: Host): SavedFault[] {
-	const lines = readNote(host, SETTING).split("\n");
+export function readFaults(host: Host, setting = readNote(host, SETTING)): SavedFault[] {
+	const lines = setting.split("\n");
 	const { 0: image, 1: isTentative, 2: rows }: Head = lines[0].startsWith("[") ? JSON.parse(lines[0]) : [0, 0, []];
 	const isSameImage = image === runningImage(host);
 	const isRefused = isTentative && (!isSameImage || isOnTrial(host));
@@ -108,6 +108,15 @@ function encode(image: number, isTentative: boolean, faults: readonly SavedFault
 		return row;
 	});
 	return rows.length === 0 ? "" : JSON.stringify([image, Number(isTentative), rows]);
+}
+
+/** @returns the program's faults for another board (fault-key.ts), with shorter texts or fewer rows if they do not fit */
+export function copyOfFaults(faults: readonly SavedFault[], bytesMax: number): string {
+	const rows = faults.filter(({ saved }) => saved).map((one) => ({ ...one, inherited: one.saved }));
+	let text = encode(0, false, rows, TEXT_LENGTH_MAX);
+	for (let count = rows.length; utf8Of(text, true).byteLength > bytesMax; count--)
+		text = encode(0, false, rows.slice(0, count), SHORT_TEXT_LENGTH);
+	return text;
 }
 
 /**

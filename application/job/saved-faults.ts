@@ -1,8 +1,12 @@
-/** The faults of all jobs of a board: one for each load and cause. They outlast restarts and updates (fault-setting.ts). */
+/**
+ * The faults of all jobs of a board: one for each load and cause. They outlast restarts and updates (fault-setting.ts), and
+ * the board itself (fault-key.ts).
+ */
 import { bytesOf } from "../../core/client/recipes/names.ts";
 import { FIRMWARE_PHASE, PHASE_CONFIRMED } from "../../core/ports.ts";
 import { LASTING_MS, Note, readNote } from "../runtime/note.ts";
 import type { Activity, Runtime } from "../runtime/runtime.ts";
+import { FaultKey, faultKeyOf, faultsForNewBoard } from "./fault-key.ts";
 import { checksumOf, NO_PIN, readFaults, type SavedFault, SETTING, WATCHDOG, writeFaults } from "./fault-setting.ts";
 import type { Outputs } from "./output.ts";
 import { ResetKey } from "./reset-key.ts";
@@ -37,6 +41,10 @@ export function isRestored({ setMs, text }: Fault): boolean {
 	return setMs === NOT_IN_THIS_BOOT && Boolean(text);
 }
 
+function restored(fault: SavedFault): Fault {
+	return { ...fault, text: fault.saved, owner: undefined, setMs: NOT_IN_THIS_BOOT, changedMs: 0 };
+}
+
 function pinOf({ outputs }: Load): number {
 	return outputs?.all[0]?.pin ?? NO_PIN;
 }
@@ -61,6 +69,8 @@ export class SavedFaults implements Activity {
 	retryMs = Infinity;
 	private readonly runtime: Runtime;
 	private readonly note = new Note();
+	/** Only on a member whose faults outlast a restart. */
+	declare private readonly key?: FaultKey;
 	private readonly resetKey = new ResetKey();
 	/** True if what has begun under the running image ends when another image boots. */
 	private isTentative: boolean;
@@ -69,8 +79,8 @@ export class SavedFaults implements Activity {
 	private constructor(runtime: Runtime) {
 		this.runtime = runtime;
 		this.isTentative = isOnTrial(runtime.host);
-		const unowned = { owner: undefined, setMs: NOT_IN_THIS_BOOT, changedMs: 0 };
-		this.all = readFaults(runtime.host).map((one) => ({ ...one, ...unowned, text: one.saved }));
+		if (runtime.side.isMember && runtime.host.memos) this.key = new FaultKey(runtime);
+		this.all = readFaults(runtime.host).map(restored);
 		this.write();
 	}
 
@@ -86,6 +96,23 @@ export class SavedFaults implements Activity {
 	/** @returns undefined if the board has had no fault */
 	static find(runtime: WithFaults): SavedFaults | undefined {
 		return runtime.faults ?? (readNote(runtime.host, SETTING) ? SavedFaults.of(runtime) : undefined);
+	}
+
+	/**
+	 * Call it once in each boot of a member, as soon as that has its copy of the store.
+	 * @param isNew true if the board's settings have never been compared with the store
+	 * @returns true if the board has taken faults over. The jobs that are open already do not know of them
+	 */
+	static meetStore(runtime: WithFaults, isNew: boolean): boolean {
+		const taken = isNew ? faultsForNewBoard(runtime) : [];
+		// The board may have restarted between the end of its last fault and that of its key.
+		if (taken.length === 0 && !runtime.side.local()?.find(faultKeyOf(runtime.host.id))) return false;
+		const faults = SavedFaults.of(runtime);
+		for (const one of taken)
+			if (!faults.all.some(({ cause, name, slot }) => name === one.name && slot === one.slot && cause === one.cause))
+				faults.all.push(restored(one));
+		faults.write();
+		return taken.length > 0;
 	}
 
 	/** Call it when the program has made a job. */
@@ -167,8 +194,13 @@ export class SavedFaults implements Activity {
 				"the settings have no room for the faults of the jobs, so a restart would undo the last change",
 			);
 		this.retryMs = isSaved ? Infinity : runtime.nowMs + LASTING_MS;
-		this.isOver = runtime.closings > 0 || (isSaved && this.all.length === 0);
+		this.key?.set(this.all);
+		this.isOver = runtime.closings > 0 || this.isIdle;
 		if (!this.isOver && !runtime.activities.includes(this)) runtime.begin(this);
+	}
+
+	private get isIdle(): boolean {
+		return this.all.length === 0 && this.retryMs === Infinity && this.key?.isCurrent !== false;
 	}
 
 	private get isConfirmed(): boolean {
@@ -184,6 +216,8 @@ export class SavedFaults implements Activity {
 		}
 		if (mustWrite) this.write();
 		if (this.runtime.side.isMember) this.lookForReset();
+		this.key?.look(nowMs);
+		this.isOver ||= this.isIdle;
 		return Infinity;
 	}
 

@@ -35,6 +35,7 @@ export class MemberCluster extends Cluster {
 		board.options = options;
 		if (ahead) return;
 		supervisor.attach(board.runtime, options);
+		if (options.machine === undefined) supervisor.awaitFaults(board.runtime);
 		board.start();
 	}
 }

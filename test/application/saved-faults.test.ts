@@ -14,7 +14,7 @@ describe("the saved faults", () => {
 	function boot(image: number): SavedFaults {
 		const memos = { read: () => setting, write: (_: string, text: string) => (setting = text) };
 		const firmware = { state: (which: number) => (which === FIRMWARE_RUNNING ? image : 0) };
-		const runtime = { host: { memos, firmware }, nowMs: 0, closings: 0, activities: [], begin() {} };
+		const runtime = { host: { memos, firmware }, nowMs: 0, closings: 0, activities: [], begin() {}, side: {} };
 		const faults = SavedFaults.of(runtime as unknown as Runtime);
 		faults.add(PUMP, []);
 		return faults;

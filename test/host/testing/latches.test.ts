@@ -182,3 +182,77 @@ describe("a latched fault", () => {
 		assert.deepEqual(steps, ["start", "caller", "stop"]);
 	});
 });
+
+describe("the faults of a board with new settings", () => {
+	const KEY = "balsa/faults/1";
+	const renew = ({ chip }: Board) => ["faults", "restarts"].map((name) => chip.nvs.delete(name));
+
+	it("are those of the last board with its id, also for a share, until the program ends them", async () => {
+		const { act, board, jobs, reboot, starts, staysOff } = await start(({ cluster, share }) => [
+			driving(share(cluster, "fuse", { total: 3 }), 4),
+		]);
+		await act(() => jobs[0].setFault("welded", "relay"));
+		await staysOff(4);
+		renew(board);
+		await reboot();
+		await staysOff(4);
+		assert.equal(jobs[0].faultOf("relay"), "welded");
+		await act(() => jobs[0].setFault(undefined, "relay"));
+		await starts(4);
+		assert.equal(board.cluster.get(KEY), undefined);
+	});
+
+	it("reach a program that has started before the board had the store", async () => {
+		const jobs = new Map<number, Load>();
+		const site = await ProblemSite.start({}, (made) => {
+			made.main = ({ cluster }, { id }) => jobs.set(id, driving(cluster.lead("pump"), 4));
+		});
+		const { boards } = site;
+		for (const board of boards.all) await site.on(board, () => jobs.get(board.id)?.setFault("burst pipe"));
+		await boards.advance(3000);
+		boards.setWifi(false);
+		renew(boards.all[0]);
+		boards.all[0].powerOn();
+		await boards.advance(20_000);
+		boards.setWifi(true);
+		assert.equal(await boards.pass(() => boards.high(4).length > 0, 2 * RETURN_MS), false);
+		assert.equal(jobs.get(1)?.fault, "burst pipe");
+	});
+
+	it("do not include another board's, while some board can run the job", async () => {
+		const jobs = new Map<number, Load>();
+		const site = await ProblemSite.start({}, (made) => {
+			made.main = ({ cluster }, { id }) => jobs.set(id, cluster.lead("pump"));
+		});
+		const { boards } = site;
+		await site.on(boards.all[1], () => jobs.get(2)?.setFault("jammed"));
+		await boards.advance(3000);
+		renew(boards.all[0]);
+		boards.all[0].powerOn();
+		await boards.advance(10_000);
+		assert.deepEqual([jobs.get(1)?.fault, jobs.get(2)?.fault], [undefined, "jammed"]);
+	});
+
+	it("keep as many long ones as fit into a value", async () => {
+		const { act, board, jobs, reboot, staysOff } = await start();
+		await act(() => VALVES.map((valve) => jobs[0].setFault("is stuck, ".repeat(12), `valve ${valve}`)));
+		await staysOff(4);
+		renew(board);
+		await reboot();
+		assert.equal(jobs[0].faultOf("valve 0"), "is stuck, is stu");
+	});
+
+	for (const [value, isNew] of [
+		['[0,0,[[1,0,4,"",0,"ended before the restart"]]]', false],
+		["[no JSON", true],
+		["[0,0,[[1,0,4,7,0,{}]]]", true],
+	] as const)
+		it(`ignore and delete the key ${value}`, async () => {
+			const { board, boards, reboot, starts } = await start();
+			await boards.wait(board.cluster.put(KEY, value));
+			if (isNew) renew(board);
+			await reboot();
+			await starts(4);
+			assert.deepEqual([board.cluster.get(KEY), board.chip.nvs.get("faults") || ""], [undefined, ""]);
+		});
+});
