@@ -2,7 +2,7 @@
 import type { Board } from "../../host/testing/board.ts";
 import { powerCut, strike } from "../../host/testing/faults/kinds.ts";
 import { RETURN_MS } from "./defects.ts";
-import type { Dice } from "./dice.ts";
+import { Dice } from "./dice.ts";
 import { FAULTS, victims } from "./faults.ts";
 import { takeoverMsOf } from "./fitness.ts";
 import { type Images, NEW_IMAGES, OLD_IMAGE } from "./images.ts";
@@ -92,17 +92,19 @@ const update: Event = async (operator, dice, board) => {
 	return stage.pass(SECOND);
 };
 
+function awaitStart({ stage, world }: Operator): Promise<unknown> {
+	const { mixer } = world;
+	mixer.awaitedMs = world.nowMs;
+	return stage.pass(2 * RETURN_MS, () => world.nowMs > mixer.awaitedMs + 2 * SECOND);
+}
+
 /** Shows at the pins what each board believes: one that is fit must be able to start, and then none may. */
 async function tryEachBoard(operator: Operator, dice: Dice, boards: readonly Board[]): Promise<void> {
 	const { stage, world } = operator;
 	const { mixer } = world;
-	const awaitStart = () => {
-		mixer.awaitedMs = world.nowMs;
-		return stage.pass(2 * RETURN_MS, () => world.nowMs > mixer.awaitedMs + 2 * SECOND);
-	};
 	for (const board of boards) setHot(operator, board, false);
 	for (const _ of boards) {
-		await awaitStart();
+		await awaitStart(operator);
 		await pulse(operator, "leak", ...stage.boards.high(PINS.mixer));
 	}
 	await pulse(operator, "leak", ...boards.filter(({ id }) => mixer.isFit(id)));
@@ -111,7 +113,7 @@ async function tryEachBoard(operator: Operator, dice: Dice, boards: readonly Boa
 	const [first, ...others] = dice.shuffle([...boards]);
 	await reset(operator, dice, first);
 	if (dice.chance(700)) await strike(stage, first, powerCut(first), 500);
-	await awaitStart();
+	await awaitStart(operator);
 	await pulse(operator, "reset", ...others);
 	await stage.pass(10 * SECOND);
 }
@@ -135,6 +137,26 @@ export async function lockouts(operator: Operator, dice: Dice): Promise<void> {
 	if (drained) await operator.balsa(["drain", drained.id, "--end"]);
 }
 
+/** Lets the operator carry out a procedure while each board has latched a leak. The owner then resets one of them first. */
+export async function whileLockedOut(operator: Operator, name: string, procedure: () => Promise<void>): Promise<void> {
+	const { stage, world } = operator;
+	const { mixer } = world;
+	const dice = new Dice(world.plan.seed, `lockout in ${name}`);
+	world.undo();
+	stage.repair();
+	const boards = await victims(stage, dice, world);
+	await pulse(operator, "leak", ...boards);
+	await stage.pass(5000);
+	mixer.procedure = name;
+	await procedure();
+	if (dice.chance(300)) await FAULTS.blackout(stage, dice, world);
+	await stage.pass(BACKOFF_MS);
+	mixer.procedure = undefined;
+	await reset(operator, dice, boards[0]);
+	await awaitStart(operator);
+	await pulse(operator, "reset", ...boards.slice(1));
+}
+
 const LATCH_HOLDS: SitePromise = {
 	sentence:
 		"A machine is off a second after its program has latched a fault, and never starts before the reset. That holds beside a passing fault, and through power cuts, updates and rollbacks. Only a latch that began under a refused image ends with that image.",
@@ -156,6 +178,15 @@ const RESET_RELEASES: SitePromise = {
 			judge.allow(RETURN_MS + takeoverMsOf(world), `no mixer runs beside the fit board ${id}`);
 			mixer.awaitedMs = nowMs;
 		}
+	},
+};
+
+export const LOCKOUT_STAYS: SitePromise = {
+	sentence: "A machine that is locked out on every board does not start through an operator's procedure.",
+	isInstant: true,
+	check({ mixer: { procedure } }, boards, judge) {
+		for (const { id } of procedure ? boards.high(PINS.mixer) : [])
+			judge.fail(`the ${procedure} has started the mixer at board ${id}`);
 	},
 };
 

@@ -9,6 +9,8 @@ export class Mixer {
 	readonly latchedMs = new Map<number, number>();
 	/** The last time at which a promise has waited for a motor to start. */
 	awaitedMs = 0;
+	/** The procedure that the operator has begun while all boards were latched, until somebody resets one. */
+	procedure: string | undefined;
 
 	isFit(id: number): boolean {
 		return !this.hot.has(id) && !this.latchedMs.has(id);

@@ -299,6 +299,9 @@ const EACH_READ_IS_EARLY = { in: "Runtime.noteRead", find: "!this.side.isReady",
 const ERROR_GOES_ON = { in: "Supervisor.goesOn", find: "runtime.isWindingDown", replace: "true" };
 const MIXER: Partial<Plan> = { mixer: { namesCauses: true }, faults: ["lockouts"] };
 
+/** With this seed, a restore goes to new boards. */
+export const LOCKED_OUT: Partial<Plan> = { ...MIXER, seed: 2, hasKey: true, hasOperator: true };
+
 /** Mistakes that need a boiler or a mixer, each with the promise that it breaks, and the site that shows it. */
 export const MACHINE_MUTANTS: readonly {
 	readonly name: string;
@@ -375,5 +378,11 @@ export const MACHINE_MUTANTS: readonly {
 		promise: 27,
 		edit: { in: "screenRoom", find: "operation === GRANT", replace: "true" },
 		site: { ...MIXER, freeKeys: 0 },
+	},
+	{
+		name: "a new board takes no faults over",
+		promise: 34,
+		edit: { in: "SavedFaults.meetStore", find: "faultsForNewBoard(runtime)", replace: "[]" },
+		site: { ...LOCKED_OUT, faults: ["restore"] },
 	},
 ];

@@ -250,10 +250,12 @@ function withMixer(dice: Dice, plan: Plan): Plan {
 
 /**
  * Gives some sites a boiler or a mixer, whose troubles take the place of all faults but the last. Some others get a boiler,
- * and keep their faults.
+ * and keep their faults. A site with an operator may get a mixer, which is locked out during each procedure.
  */
 function withMachine(dice: Dice, plan: Plan): Plan {
-	if (plan.hasOperator || plan.isRestless || plan.faults.includes("recurring")) return plan;
+	if (plan.isRestless || plan.faults.includes("recurring")) return plan;
+	// The mixer's images would undo the operator's update of an old site.
+	if (plan.hasOperator) return { ...plan, mixer: dice.maybe(plan.old ? 0 : 400, { namesCauses: dice.chance(750) }) };
 	if (!dice.chance(500)) return { ...plan, boiler: dice.maybe(500, drawHabits(dice)) };
 	const freeKeys = plan.freeKeys ?? dice.maybe(250, dice.below(6));
 	return dice.pick(withBoiler, withMixer)(dice, { ...plan, dividesBySetting: false, freeKeys });

@@ -8,7 +8,7 @@ import { countUnproven, FITNESS_PROMISES, takeoverMsOf } from "./fitness.ts";
 import { FALLING_MS } from "./garage.ts";
 import { HEATING_PROMISES, NEVER_OVERHEATS, PURGE_COMES_FIRST } from "./heating.ts";
 import type { SitePromise } from "./judge.ts";
-import { LOCKOUT_PROMISES } from "./lockouts.ts";
+import { LOCKOUT_PROMISES, LOCKOUT_STAYS } from "./lockouts.ts";
 import { OWNERS_PROMISES, PATIENCE_MS, STANDING_IS_TOLD, TRUE_POSTS } from "./owner.ts";
 import { TRUE_PAGE } from "./page.ts";
 import { wordsFor } from "./phone.ts";
@@ -227,4 +227,5 @@ export const PROMISES = [
 	NEVER_OVERHEATS,
 	PURGE_COMES_FIRST,
 	NO_NEEDLESS_RESTART,
+	LOCKOUT_STAYS,
 ];

@@ -17,7 +17,7 @@ import { Dice } from "./dice.ts";
 import { FAULTS, type SiteFault } from "./faults.ts";
 import { Images } from "./images.ts";
 import { Broken, Judge } from "./judge.ts";
-import { lockouts } from "./lockouts.ts";
+import { lockouts, whileLockedOut } from "./lockouts.ts";
 import { MISTAKES, setMode } from "./mistakes.ts";
 import { newRouter } from "./new-router.ts";
 import { liveThrough } from "./night.ts";
@@ -171,6 +171,8 @@ async function play(operator: Operator, judges: readonly Judge[]): Promise<void>
 	for (const [at, name] of plan.faults.entries())
 		if (name in STEPS) await STEPS[name](stage, new Dice(plan.seed, `fault ${at}`), world);
 		else if (name === "lockouts") await lockouts(operator, new Dice(plan.seed, "lockouts"));
+		else if (plan.mixer && name !== "removal")
+			await whileLockedOut(operator, name, () => operate(operator, name as ProcedureName));
 		else await operate(operator, name as ProcedureName);
 	if (plan.night) await liveThrough(plan.night, stage, world);
 	if (!plan.faults.some((name) => name === "death" || name === "removal")) stage.repair();

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { SIMULATED_BOARDS } from "../../scripts/verify/source-hash.ts";
 import { trySeeds } from "../cases.ts";
 import { AIMS, machineSite, scriptedNight } from "./aims.ts";
-import { EPISODE_MUTANTS, MACHINE_MUTANTS, MUTANTS, NIGHT_MUTANTS, OPERATED_MUTANTS } from "./mutants.ts";
+import { EPISODE_MUTANTS, LOCKED_OUT, MACHINE_MUTANTS, MUTANTS, NIGHT_MUTANTS, OPERATED_MUTANTS } from "./mutants.ts";
 import { BUSY_PATIENCE_MS, FLOOD_POSTS, PATIENCE_MS } from "./owner.ts";
 import { drawLife, drawPlan, type Plan } from "./plan.ts";
 import { PlantedFirmware } from "./planted.ts";
@@ -21,7 +21,8 @@ async function pass(plan: Plan, options?: RunOptions) {
 
 /** The site of a seed, with the faults and the traits that a test needs. */
 function siteOf(seed: number, faults: Plan["faults"], traits: Partial<Plan> = {}): Plan {
-	return { ...drawLife(seed), boiler: undefined, faults, ...traits };
+	const plan = drawLife(seed);
+	return { ...plan, boiler: undefined, mixer: plan.hasOperator ? undefined : plan.mixer, faults, ...traits };
 }
 
 /** Blank boards with chargers, alarms and messages, which an operator adopts. */
@@ -136,6 +137,27 @@ describe("the simulator of whole sites", () => {
 
 	it("keeps the URL of the alerts if the power fails just after a new key", () =>
 		pass(siteOf(955291395, ["new key", "blackout"], { chargers: undefined })));
+
+	for (const procedure of ["replacement", "live replacement", "removal and addition", "restore", "recovery"] as const)
+		it(`keeps a machine locked out through a ${procedure}`, () =>
+			pass(machineSite({ ...LOCKED_OUT, faults: [procedure] })));
+
+	it("keeps a machine locked out if a board that was dead at the time is replaced, in a full store", () =>
+		pass(machineSite({ ...LOCKED_OUT, freeKeys: 0 }), {
+			async script(operator) {
+				const { stage, world } = operator;
+				const { all } = stage.boards;
+				all[1].cutPower();
+				for (const id of [1, 3]) world.mixer.pulses.set(id, "leak");
+				await stage.pass(20_000);
+				world.mixer.procedure = "replacement";
+				world.mixer.latchedMs.set(2, world.nowMs);
+				operator.renew(all[1]);
+				world.health.sick.add(2);
+				await operator.adopt([all[1]], "--replace", 2);
+				await stage.pass(90_000);
+			},
+		}));
 
 	it("keeps the promises in a live replacement", () => pass(operated("live replacement")));
 
