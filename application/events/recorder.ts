@@ -237,8 +237,8 @@ class EventWriter extends BackgroundRequest implements Activity, EventList {
 	 * that code to programs that do not use it.
 	 */
 	private get timeMs(): number | undefined {
-		const activities = this.runtime.activities as Keeper[];
-		for (let at = 0; at < activities.length; at++) if (activities[at].utcMs) return activities[at].utcMs();
+		const activities = this.runtime.activities as Partial<Keeper>[];
+		for (let at = 0; at < activities.length; at++) if (activities[at].utcMs) return activities[at].utcMs?.();
 		return undefined;
 	}
 
