@@ -71,7 +71,8 @@ async function assertReturn(site: Site, jobs: Awaited<ReturnType<typeof lead>>, 
 	await setFaults("dry");
 	await site.boards.advance(5000);
 	await fill(site, "z");
-	assert.equal(count(), (before ?? 0) - jobs.size * names.length);
+	const faultKeys = await site.run(1, ({ cluster }) => [...cluster.list("balsa/faults/")].length);
+	assert.equal(count(), (before ?? 0) - jobs.size * names.length + faultKeys);
 	await setFaults(undefined);
 	await site.boards.until(() => count() === before && running(site).join() === names.join(), 60_000);
 }
