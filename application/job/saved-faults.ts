@@ -99,7 +99,7 @@ export class SavedFaults implements Activity {
 	}
 
 	/**
-	 * Call it once in each boot of a member, as soon as that has its copy of the store.
+	 * Call it once in each boot of a member, when that has its copy of the store.
 	 * @param isNew true if the board's settings have never been compared with the store
 	 * @returns true if the board has taken faults over. The jobs that are open already do not know of them
 	 */
