@@ -1,28 +1,17 @@
 /**
- * The faults of all jobs of a board: one for each load and cause. They outlast restarts and updates (fault-setting.ts).
- *
- * The beginning of a fault is always saved at once. So are its end and a new text, unless that same change keeps coming.
- * It is then saved once it has lasted, which bounds the wear of the flash, and at worst brings an ended fault back:
- *
- *   fault   ──┐█┌─┐█┌─ … ─┐█┌─┐█┌─┐█┌───────────────
- *   saved   ──┐█┌─┐█┌─ … ─┐█████████████████████┌───
- *             ├─ a burst ─┤         ├─ LASTING ─┤
+ * The faults of all jobs of a board: one for each load and cause. They outlast restarts and updates (fault-setting.ts), and
+ * the board itself (fault-key.ts).
  */
 import { bytesOf } from "../../core/client/recipes/names.ts";
 import { FIRMWARE_PHASE, PHASE_CONFIRMED } from "../../core/ports.ts";
+import { LASTING_MS, Note, readNote } from "../runtime/note.ts";
 import type { Activity, Runtime } from "../runtime/runtime.ts";
-import { TokenBucket } from "../runtime/token-bucket.ts";
+import { FaultKey, faultKeyOf, faultsForNewBoard } from "./fault-key.ts";
 import { checksumOf, NO_PIN, readFaults, type SavedFault, SETTING, WATCHDOG, writeFaults } from "./fault-setting.ts";
 import type { Outputs } from "./output.ts";
 import { ResetKey } from "./reset-key.ts";
 import { isOnTrial } from "./trial.ts";
 
-/** Each kind of change is saved at once this many times in a row, and then once in PAUSE_MS. */
-const BURST = 8;
-const PAUSE_MS = 4 * 3_600_000;
-const LASTING_MS = 600_000;
-/** Further kinds of change share the limit of the last one. */
-const KINDS_MAX = 32;
 const NOT_IN_THIS_BOOT = -1;
 
 /** What this file needs of a `Campaign`. */
@@ -52,6 +41,10 @@ export function isRestored({ setMs, text }: Fault): boolean {
 	return setMs === NOT_IN_THIS_BOOT && Boolean(text);
 }
 
+function restored(fault: SavedFault): Fault {
+	return { ...fault, text: fault.saved, owner: undefined, setMs: NOT_IN_THIS_BOOT, changedMs: 0 };
+}
+
 function pinOf({ outputs }: Load): number {
 	return outputs?.all[0]?.pin ?? NO_PIN;
 }
@@ -75,7 +68,9 @@ export class SavedFaults implements Activity {
 	/** When to repeat a write that has failed; Infinity if the last one has succeeded. */
 	retryMs = Infinity;
 	private readonly runtime: Runtime;
-	private limits: { readonly kind: string; readonly bucket: TokenBucket }[] = [];
+	private readonly note = new Note();
+	/** Only on a member whose faults outlast a restart. */
+	declare private readonly key?: FaultKey;
 	private readonly resetKey = new ResetKey();
 	/** True if what has begun under the running image ends when another image boots. */
 	private isTentative: boolean;
@@ -84,8 +79,8 @@ export class SavedFaults implements Activity {
 	private constructor(runtime: Runtime) {
 		this.runtime = runtime;
 		this.isTentative = isOnTrial(runtime.host);
-		const unowned = { owner: undefined, setMs: NOT_IN_THIS_BOOT, changedMs: 0 };
-		this.all = readFaults(runtime.host).map((one) => ({ ...one, ...unowned, text: one.saved }));
+		if (runtime.side.isMember && runtime.host.memos) this.key = new FaultKey(runtime);
+		this.all = readFaults(runtime.host).map(restored);
 		this.write();
 	}
 
@@ -100,7 +95,24 @@ export class SavedFaults implements Activity {
 
 	/** @returns undefined if the board has had no fault */
 	static find(runtime: WithFaults): SavedFaults | undefined {
-		return runtime.faults ?? (runtime.host.memos?.read(SETTING) ? SavedFaults.of(runtime) : undefined);
+		return runtime.faults ?? (readNote(runtime.host, SETTING) ? SavedFaults.of(runtime) : undefined);
+	}
+
+	/**
+	 * Call it once in each boot of a member, when that has its copy of the store.
+	 * @param isNew true if the board's settings have never been compared with the store
+	 * @returns true if the board has taken faults over. The jobs that are open already do not know of them
+	 */
+	static meetStore(runtime: WithFaults, isNew: boolean): boolean {
+		const taken = isNew ? faultsForNewBoard(runtime) : [];
+		// The board may have restarted between the end of its last fault and that of its key.
+		if (taken.length === 0 && !runtime.side.local()?.find(faultKeyOf(runtime.host.id))) return false;
+		const faults = SavedFaults.of(runtime);
+		for (const one of taken)
+			if (!faults.all.some(({ cause, name, slot }) => name === one.name && slot === one.slot && cause === one.cause))
+				faults.all.push(restored(one));
+		faults.write();
+		return taken.length > 0;
 	}
 
 	/** Call it when the program has made a job. */
@@ -164,14 +176,7 @@ export class SavedFaults implements Activity {
 	/** Each text has limits of its own, so that one that flaps never delays a latch or its reset. Numbers do not count. */
 	private maySave({ cause, name, saved, slot, text }: Fault, nowMs: number): boolean {
 		const kind = `${name} ${slot} ${cause} ${(text ?? `end of ${saved}`).slice(0, 120).replace(/[-.\d]+/g, "")}`;
-		this.limits = this.limits.filter(({ bucket }) => bucket.paidMs > nowMs);
-		const { limits } = this;
-		if (limits.length < KINDS_MAX && !limits.some((one) => one.kind === kind))
-			limits.push({ kind, bucket: new TokenBucket(PAUSE_MS) });
-		const { bucket } = limits.find((one) => one.kind === kind) ?? limits[KINDS_MAX - 1];
-		if (nowMs < bucket.freeMs(BURST)) return false;
-		bucket.spend(nowMs);
-		return true;
+		return this.note.admits(kind, nowMs);
 	}
 
 	private save(fault: Fault): void {
@@ -183,14 +188,19 @@ export class SavedFaults implements Activity {
 	private write(): void {
 		const { runtime } = this;
 		if (this.isConfirmed) this.isTentative = false;
-		const isSaved = writeFaults(runtime.host, this.all, this.isTentative);
+		const isSaved = writeFaults(this.note, runtime, this.all, this.isTentative);
 		if (!isSaved && this.retryMs === Infinity)
 			runtime.host.print(
 				"the settings have no room for the faults of the jobs, so a restart would undo the last change",
 			);
 		this.retryMs = isSaved ? Infinity : runtime.nowMs + LASTING_MS;
-		this.isOver = runtime.closings > 0 || (isSaved && this.all.length === 0);
+		this.key?.set(this.all);
+		this.isOver = runtime.closings > 0 || this.isIdle;
 		if (!this.isOver && !runtime.activities.includes(this)) runtime.begin(this);
+	}
+
+	private get isIdle(): boolean {
+		return this.all.length === 0 && this.retryMs === Infinity && this.key?.isCurrent !== false;
 	}
 
 	private get isConfirmed(): boolean {
@@ -206,6 +216,8 @@ export class SavedFaults implements Activity {
 		}
 		if (mustWrite) this.write();
 		if (this.runtime.side.isMember) this.lookForReset();
+		this.key?.look(nowMs);
+		this.isOver ||= this.isIdle;
 		return Infinity;
 	}
 

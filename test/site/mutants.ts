@@ -61,7 +61,7 @@ export const MUTANTS: readonly { readonly name: string; readonly seed: number; r
 	{
 		name: "an event gets the time of its write",
 		seed: 3,
-		edit: { in: "EventWriter.record", find: "nowMs - notice.eventMs(this.steadyMs)", replace: "0" },
+		edit: { in: "EventWriter.record", find: "nowMs - eventMs", replace: "0" },
 	},
 ];
 
@@ -288,8 +288,8 @@ export const EPISODE_MUTANTS = [
 		seed: 55,
 		edit: {
 			in: "SavedFaults.write",
-			find: "writeFaults(runtime.host, this.all, this.isTentative)",
-			replace: "writeFaults(runtime.host, [], this.isTentative)",
+			find: "writeFaults(this.note, runtime, this.all, this.isTentative)",
+			replace: "writeFaults(this.note, runtime, [], this.isTentative)",
 		},
 	},
 ] as const;
@@ -298,6 +298,9 @@ const BOILER = { boiler: { periodMs: 1000, writes: "on each change" } } as const
 const EACH_READ_IS_EARLY = { in: "Runtime.noteRead", find: "!this.side.isReady", replace: "true" };
 const ERROR_GOES_ON = { in: "Supervisor.goesOn", find: "runtime.isWindingDown", replace: "true" };
 const MIXER: Partial<Plan> = { mixer: { namesCauses: true }, faults: ["lockouts"] };
+
+/** With this seed, a restore goes to new boards. */
+export const LOCKED_OUT: Partial<Plan> = { ...MIXER, seed: 2, hasKey: true, hasOperator: true };
 
 /** Mistakes that need a boiler or a mixer, each with the promise that it breaks, and the site that shows it. */
 export const MACHINE_MUTANTS: readonly {
@@ -375,5 +378,11 @@ export const MACHINE_MUTANTS: readonly {
 		promise: 27,
 		edit: { in: "screenRoom", find: "operation === GRANT", replace: "true" },
 		site: { ...MIXER, freeKeys: 0 },
+	},
+	{
+		name: "a new board takes no faults over",
+		promise: 34,
+		edit: { in: "SavedFaults.meetStore", find: "faultsForNewBoard(runtime)", replace: "[]" },
+		site: { ...LOCKED_OUT, faults: ["restore"] },
 	},
 ];
