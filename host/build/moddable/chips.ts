@@ -8,7 +8,7 @@ export interface Chip {
 	readonly brownOutLevel: number;
 	/** Where the heap above the static data would end if it were one range (`SOC_ROM_STACK_START`). */
 	readonly heapEnd?: number;
-	/** The heap of examples/sump, for a program with the alerts that has not been linked (docs/esp32.md). */
+	/** The heap of a linked site, for a program with the alerts that has not been linked (docs/esp32.md). */
 	readonly usualHeapBytes?: number;
 	/** False for Xtensa. */
 	readonly isRiscv: boolean;
@@ -24,7 +24,7 @@ const CHIPS: { readonly [name: string]: Chip } = {
 		brownOutLevel: 5,
 		isRiscv: true,
 		heapEnd: 0x4087e610,
-		usualHeapBytes: 409_400,
+		usualHeapBytes: 418_200,
 		hasMoreRam: true,
 	},
 	esp32s3: {
