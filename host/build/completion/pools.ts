@@ -23,9 +23,9 @@ function larger(usual: Creation, { chunk, heap, nativeStack = 0, stack = 0 }: Pa
 function usualPools({ extras }: Needs, profile: Profile, chip?: string): Creation {
 	const ofProfile = defaultCreation(profile, chip && `esp32/${chip}`);
 	if (extras.length === 0) return ofProfile;
-	// A C6 gives profile A the RAM that it can spare, but TLS needs that RAM as heap.
+	// A C6 gives profile A the RAM that it can spare. TLS needs some of it back, and a site runs out of slots first.
 	const hasTls = profile === "A" && extras.some(({ module }) => module === "balsa/alerts");
-	return hasTls ? { ...ofProfile, ...OF_EXTRAS } : larger(ofProfile, OF_EXTRAS);
+	return larger(hasTls ? { ...ofProfile, chunk: OF_EXTRAS.chunk } : ofProfile, OF_EXTRAS);
 }
 
 /** A manifest that includes its extras by itself also works with a plain mcconfig, and never gets less than there. */

@@ -93,7 +93,8 @@ describe("the manifest of a build", () => {
 		assert.deepEqual(pools("A", "esp32s3", ""), [5000, 76_928]);
 		assert.deepEqual(pools("A", "esp32s3", PAGE), [5760, 88_064]);
 		assert.deepEqual(pools("A", "esp32c6", PAGE), [6400, 98_304]);
-		assert.deepEqual(pools("A", "esp32c6", ALERTS), [5760, 88_064]);
+		assert.deepEqual(pools("A", "esp32s3", PAGE + ALERTS), [5760, 88_064]);
+		assert.deepEqual(pools("A", "esp32c6", ALERTS), [6400, 88_064]);
 		assert.deepEqual(pools("F", "esp32c6", PAGE + ALERTS), [6400, 110_592]);
 	});
 
@@ -101,7 +102,7 @@ describe("the manifest of a build", () => {
 		const ofSite = { heap: { initial: 5760 }, chunk: { initial: 88_064 } };
 		const extras = ["manifest-alerts.json", "manifest-page.json"];
 		assert.deepEqual(pools("A", "esp32c6", ALERTS, { heap: { initial: 7000 } }), [7000, 88_064]);
-		assert.deepEqual(pools("A", "esp32c6", ALERTS, ofSite, extras), [5760, 88_064]);
+		assert.deepEqual(pools("A", "esp32c6", ALERTS, ofSite, extras), [6400, 88_064]);
 		assert.deepEqual(pools("A", "esp32c6", ALERTS, {}, extras), [6400, 98_304]);
 		assert.deepEqual(pools("F", "esp32c6", ALERTS, ofSite, extras), [6400, 110_592]);
 	});
