@@ -93,7 +93,8 @@ export const LEAD_OPTIONS: Readonly<Record<keyof LeadOptions, string>> = Object.
 export interface Leadership {
 	/**
 	 * The fencing token, while this board holds the job. Otherwise it is 0, also while the job runs without a majority.
-	 * If renewals fail, it is 0 a second before another board may start, and returns if one succeeds in time.
+	 * If renewals fail, it is 0 a second before another board may start, and returns if one succeeds in time. A board
+	 * whose program hangs through that second restarts, unless the job has outputs and no `onStop`.
 	 */
 	readonly token: number;
 	/** True while the job runs on this board, with or without a majority. */
@@ -198,7 +199,7 @@ export class Campaign<Own extends Place = Place> implements Activity, Job {
 	declare slot?: number;
 	/** True once the program itself has closed the job. */
 	declare private isEnded?: true;
-	/** See stop-guard.ts. Only a job with `onStop` has the field. */
+	/** See stop-guard.ts. To save RAM, a job with only outputs lacks the field. */
 	declare guardedUntilMs?: number;
 	/** True while the job waits for `balsa update` to see it (trial.ts). The field is created only on trial. */
 	declare isHeld?: boolean;
@@ -207,7 +208,6 @@ export class Campaign<Own extends Place = Place> implements Activity, Job {
 		this.runtime = runtime;
 		this.place = place;
 		this.options = options;
-		if (options.onStop) this.guardedUntilMs = Infinity;
 		while (this.hasTwin()) this.slot = (this.slot ?? 0) + 1;
 		if (SavedFaults.find(runtime)?.all.length) this.fitness = new Fitness(runtime, this);
 		this.fitness?.saved?.add(this, this.openJobs);
@@ -263,6 +263,10 @@ export class Campaign<Own extends Place = Place> implements Activity, Job {
 		return this.stopsByMs !== 0;
 	}
 
+	protected get hasOnStop(): boolean {
+		return this.options.onStop !== undefined;
+	}
+
 	private get hasStarted(): boolean {
 		return this.startedMs > 0;
 	}
@@ -312,7 +316,7 @@ export class Campaign<Own extends Place = Place> implements Activity, Job {
 		// Convert an error to text. Throwing instead would crash the program just when the fault is needed.
 		if (!this.fitness.set(cause, text === undefined ? text : String(text) || "fault")) return;
 		// `onStop` waits for the next turn, or the rest of the caller could switch on again what it has switched off.
-		if (this.isBarred && !this.guardedUntilMs) this.giveUp();
+		if (this.isBarred && !this.hasOnStop) this.giveUp();
 		this.runtime.host.wake();
 	}
 
@@ -446,7 +450,7 @@ export class Campaign<Own extends Place = Place> implements Activity, Job {
 	}
 
 	private guard(isBusy: boolean): void {
-		guardStop(this.runtime, this, isBusy ? this.untilMs : Infinity);
+		guardStop(this.runtime, this, isBusy && (this.hasOnStop || !this.outputs) ? this.untilMs : Infinity);
 	}
 
 	private lose(): void {

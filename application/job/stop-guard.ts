@@ -1,8 +1,9 @@
 /**
- * Keeps a hang from leaving on what `onStop` would switch off. A job's outputs have deadlines of their own (output.ts), but
- * Balsa does not know the program's plain pins. So native code releases all pins, and restarts the board:
+ * Keeps a hang from leaving on what the program would switch off when it loses a job or an item of a queue. A job's outputs
+ * have deadlines of their own (output.ts), but Balsa does not know the program's plain pins. So native code releases all
+ * pins, and restarts the board:
  *
- *   the board relies on its lease ──────────▶ │ `onStop` is due │ restart │ another board may start
+ *   the board relies on its lease ──────────▶ │ the stop is due │ restart │ another board may start
  */
 import type { Activity, Runtime } from "../runtime/runtime.ts";
 
@@ -10,14 +11,14 @@ import type { Activity, Runtime } from "../runtime/runtime.ts";
 const OVERDUE_MS = 950;
 
 interface Guarded extends Activity {
-	/** When `onStop` is due; Infinity while the job does not run. A job without `onStop` lacks the field. */
+	/** When the work must stop. It is Infinity or missing while no work runs. */
 	guardedUntilMs?: number;
 }
 
-/** Moves the time at which a job's `onStop` is due. The board has one timer, which the earliest job sets. */
-export function guardStop({ activities, host }: Runtime, job: Guarded, untilMs: number): void {
-	if (job.guardedUntilMs === undefined || job.guardedUntilMs === untilMs) return;
-	job.guardedUntilMs = untilMs;
+/** Moves the time at which some work must stop. The board has one timer, which the earliest time sets. */
+export function guardStop({ activities, host }: Runtime, work: Guarded, untilMs: number): void {
+	if ((work.guardedUntilMs ?? Infinity) === untilMs) return;
+	work.guardedUntilMs = untilMs;
 	let firstMs = Infinity;
 	for (let at = 0; at < activities.length; at++)
 		firstMs = Math.min(firstMs, (activities[at] as Guarded).guardedUntilMs ?? Infinity);

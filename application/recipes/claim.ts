@@ -38,6 +38,7 @@ export interface Item<Value = string> {
 	/**
 	 * False once this board has finished or released the item, or cannot rely on its lease. Another board may then get
 	 * the item, so check this during long work. Once you have read false, it stays false and the item returns to the queue.
+	 * A board whose program hangs restarts before another board gets its item.
 	 */
 	readonly isHeld: boolean;
 	/**
@@ -161,11 +162,12 @@ export class Claim<Value> implements Item<Value> {
 		const isOwn = holds || (wait.isInDoubt === true && this.#isOwn(await wait.read(this.#key(CLAIM))));
 		wait.isInDoubt = false;
 		if (!isOwn) return false;
-		this.#attempt = new Attempt(this.#receipts, this.#terms.lease, this.#leaseId, this.#key(NOTE));
 		// Taking a queue item counts as a failed try in advance, and `Attempt` undoes that if a cluster outage interrupts
-		// the work. With the option `countOutages` the failure must stay counted, so disable the `Attempt`.
-		if (this.#terms.countsOutages) this.#attempt.isOver = true;
-		else runtime.begin(this.#attempt);
+		// the work. With the option `countOutages` the failure must stay counted.
+		const noteKey = this.#terms.countsOutages ? undefined : this.#key(NOTE);
+		this.#attempt = runtime.begin(new Attempt(this.#receipts, this.#terms.lease, this.#leaseId, noteKey));
+		// The program may get the item, and hang, before the next turn.
+		this.#attempt.turn(runtime.nowMs);
 		return true;
 	}
 

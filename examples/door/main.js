@@ -10,8 +10,9 @@ const WAIT_SECONDS = 15;
 
 export default function main() {
 	const button = new Digital({ pin: 5, mode: Digital.InputPullUp });
-	const opener = new Digital({ pin: 4, mode: Digital.Output });
 	const cluster = new Cluster();
+	// An output goes off if the program hangs or crashes.
+	const opener = cluster.output(4);
 	const requests = new Queue(cluster, "door/requests");
 
 	// Two readings in a row count as a press, so neither a spike nor a bouncing contact opens the door.

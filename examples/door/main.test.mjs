@@ -49,6 +49,17 @@ it("stays shut for presses during an outage", async () => {
 	assert.equal(boards.all[0].cluster.get("door/entries"), "1");
 });
 
+it("shuts the door before another board opens it, if its board hangs", async () => {
+	const boards = await Boards.start({ program, boards: 3, rule: (all) => all.high(OPENER).length <= 1 });
+	await boards.until(() => boards.all[0].cluster.isReady);
+	boards.all[0].setPin(BUTTON, 0);
+	await boards.until(() => boards.high(OPENER).length === 1);
+	const [first] = boards.high(OPENER);
+	first.pause(9500);
+	await boards.until(() => first.pin(OPENER) === 0, 5000);
+	await boards.advance(15_000);
+});
+
 it("reports a broken counter, and goes on", async () => {
 	const boards = await Boards.start({ program, boards: 3 });
 	const { cluster } = boards.all[0];

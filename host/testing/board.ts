@@ -200,7 +200,7 @@ export class Board implements Connections {
 		chip.onOutput = (bytes) => this.#print(bytes.toString());
 		chip.onOverdue = () =>
 			bench.usage.warn(
-				"a board restarts, because Timer.delay has made an onStop overdue. Block for less than a second",
+				"a board restarts, because Timer.delay has outlasted a lease. Block for less than a second",
 			);
 		chip.beforeBoot = () => {
 			this.#isRestarting = false;

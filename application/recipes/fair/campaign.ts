@@ -109,8 +109,6 @@ export class FairCampaign extends Campaign<ClaimPlace> {
 
 	constructor(runtime: Runtime, name: Uint8Array, terms: FairTerms, earlier: FairCampaign | undefined) {
 		super(runtime, new ClaimPlace(runtime, name, terms.seconds, terms), {});
-		// `onAmount` switches the load off, as `onStop` does.
-		this.guardedUntilMs = Infinity;
 		this.place.claimant = this;
 		this.terms = terms;
 		this.load = new Load(1000 * terms.followSeconds, terms.tolerance ?? 0);
@@ -118,6 +116,11 @@ export class FairCampaign extends Campaign<ClaimPlace> {
 		this.earlier = earlier;
 		this.most = terms.most;
 		this.isReplaced = wasRetired(runtime.host);
+	}
+
+	/** `onAmount` switches the load off, as `onStop` does. */
+	protected override get hasOnStop(): boolean {
+		return true;
 	}
 
 	get amount(): number {

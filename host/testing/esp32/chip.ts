@@ -77,7 +77,7 @@ export class Chip {
 	onOutput: (bytes: Buffer) => void = () => {};
 	/** Is called before each boot, while the chip is off. */
 	beforeBoot = () => {};
-	/** Is called when the script has blocked for more than a second, and so has made an `onStop` overdue. */
+	/** Is called when the script has blocked for more than a second, and so has outlasted a lease (application/job/stop-guard.ts). */
 	onOverdue = () => {};
 	radio: Radio;
 	private readonly air: Air;
@@ -90,7 +90,7 @@ export class Chip {
 	/** Nothing runs until then, because the flash works or the script is held up. */
 	busyUntilMs = 0;
 	private isRestarting = false;
-	/** When an `onStop` is overdue, by the chip's own clock. */
+	/** When a hang restarts the chip, by the chip's own clock. */
 	private overdueMs = Infinity;
 
 	/**
@@ -263,7 +263,7 @@ export class Chip {
 
 	private delay(milliseconds: number): void {
 		this.holdUp(milliseconds);
-		// A shorter delay is allowed, so an overdue `onStop` then has another cause.
+		// A shorter delay is allowed, so such a restart then has another cause.
 		if (milliseconds > 1000 && this.uptimeMs >= this.overdueMs) this.onOverdue();
 	}
 

@@ -65,7 +65,7 @@ void outputsInterrupt(void)
 	if (outputs.restartMs != 0 && lastMs != 0 && nowMs > lastMs + STALL_MS) outputs.restartMs += nowMs - lastMs;
 	lastMs = nowMs;
 	if (!outputsExpire(nowMs)) return;
-	boardPrint("\nwatchdog: onStop is overdue\n");
+	boardPrint("\nwatchdog: the program has hung beyond its lease\n");
 	watchdogRestart();
 }
 
