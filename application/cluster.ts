@@ -375,8 +375,9 @@ export class Cluster {
 
 	/**
 	 * Opens a pin for a machine that is wired only to this board. It needs no job, key or majority, and otherwise behaves as
-	 * the output of a job. It goes off in a crash, and in a hang with its `watchdogMs` or after five seconds. Its `restMs`
-	 * also begins at each boot. A `record` is written when there is a majority, and never keeps the pin off.
+	 * the output of a job. It goes off in a crash, in a hang with its `watchdogMs` or after five seconds, and once the
+	 * board knows that it has been removed. Its `restMs` also begins at each boot. A `record` is written when there is a
+	 * majority, and never keeps the pin off.
 	 *
 	 * A second call with the same pin and options returns the same object.
 	 * @example

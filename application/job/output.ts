@@ -90,7 +90,7 @@ export interface Owner {
 	readonly options: { readonly onStart?: unknown; readonly allowManyHoldersAfterMs?: number };
 	readonly heldToken: number;
 	readonly isOpen: boolean;
-	/** True while the pins must stay off, because the board is about to restart. */
+	/** True while the pins must stay off, for example because the board is about to restart. */
 	readonly yields: boolean;
 	/** Is called when a pin has been opened whose deadline an interrupt keeps. */
 	noteInterrupt?(): void;

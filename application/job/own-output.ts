@@ -4,6 +4,7 @@
  */
 import { bytesOf } from "../../core/client/recipes/names.ts";
 import type { Finding } from "../../core/wire/problems.ts";
+import { isRetired, wasRetired } from "../member/roster.ts";
 import { plus } from "../runtime/findings.ts";
 import { type Activity, LOOK_MS, type Runtime } from "../runtime/runtime.ts";
 import { type Output, type OutputOptions, Outputs, type Owner } from "./output.ts";
@@ -19,6 +20,8 @@ const NO_OPTIONS = Object.freeze({});
 class OwnOutput implements Activity, Owner {
 	isOver = false;
 	readonly outputs: Outputs;
+	/** True if the board has been removed. Nobody can tell it to switch off any more. */
+	private isRetired: boolean;
 	/** The expired watchdog, in the form of `Campaign.failure`. To save RAM, the field is created at the first one. */
 	declare stall?: { readonly error: string; readonly atMs: number } | undefined;
 	/** The stall's problem, which is listed until `untilMs`. */
@@ -30,6 +33,7 @@ class OwnOutput implements Activity, Owner {
 
 	constructor(runtime: Runtime) {
 		this.outputs = new Outputs(runtime, this);
+		this.isRetired = wasRetired(runtime.host);
 		if (isOnTrial(runtime.host)) this.isHeld = true;
 	}
 
@@ -46,7 +50,7 @@ class OwnOutput implements Activity, Owner {
 	}
 
 	get yields(): boolean {
-		return this.outputs.runtime.isSuspended;
+		return this.isRetired || this.outputs.runtime.isSuspended;
 	}
 
 	usesPin(pin: number): boolean {
@@ -68,6 +72,7 @@ class OwnOutput implements Activity, Owner {
 
 	turn(nowMs: number): number {
 		const { outputs } = this;
+		this.isRetired = isRetired(outputs.runtime.host, this.isRetired);
 		const { yields } = this;
 		if (yields) outputs.cut();
 		if (this.isOver || this.isHeld || yields) return Infinity;

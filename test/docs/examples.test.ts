@@ -165,6 +165,17 @@ describe("the examples in docstrings", () => {
 		await runTest(`${collected.replace("seeds: 20", "seeds: 1")} for (const test of tests) await test();`);
 	});
 
+	it("shut the door of docs/application.md when its board is cut off", async () => {
+		const program = write(`${ON_A_BOARD} ${blocksOf("docs/application.md", /cluster\.output\(6/)}`);
+		const boards = await Boards.start({ program, boards: 3, strict: true });
+		const [door, other] = boards.all;
+		await boards.wait(other.cluster.put("door", "open"));
+		await boards.until(() => door.pin(6) === 1);
+		assert.ok(!(await boards.pass(() => door.pin(6) === 0, 30_000)));
+		boards.split(door);
+		await boards.until(() => door.pin(6) === 0, 11_000);
+	});
+
 	it("talk to the simulated devices of docs/testing.md", async () => {
 		const program = join(folder, "wired.js");
 		writeFileSync(join(folder, "wired.devices.js"), blocksOf("docs/testing.md", /attachI2C/)[0]);

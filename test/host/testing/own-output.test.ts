@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import type { Cluster } from "../../../application/cluster.ts";
 import type { Output, OutputOptions, OutputRecord } from "../../../application/job/output.ts";
+import { Configuration, ROLE_VOTER } from "../../../core/configuration.ts";
 import type { Board } from "../../../host/testing/board.ts";
 import { Boards } from "../../../host/testing/boards.ts";
 import { start as startAlertSite } from "./alert-site.ts";
@@ -46,6 +47,23 @@ describe("an output of this board", () => {
 		await act((_, strike) => assert.deepEqual([strike.isOn, door.pin(PIN)], [false, 0]));
 		wish.level = 1;
 		await act((_, strike) => assert.deepEqual([strike.isOn, door.pin(PIN)], [true, 1]));
+	});
+
+	it("goes off for good when its board is removed, also after a boot", async () => {
+		const { boards, door, holds, isOn } = await start();
+		await boards.until(() => isOn());
+		const leader = boards.all.find(({ cluster }) => cluster.isLeader) ?? assert.fail();
+		const { raft, requests } = leader.member ?? assert.fail();
+		const { addresses, index, ports } = raft.configuration;
+		const next = new Configuration(raft.limits.members);
+		next.copyNumbers(raft.configuration);
+		for (const { id } of boards.all.slice(1)) next.add(id, 1, ROLE_VOTER, addresses[id - 1], ports[id - 1]);
+		assert.ok(leader.inside(() => requests.changeConfiguration(next, index)) > 0);
+		await boards.until(() => !isOn(), 2000);
+		assert.ok(await holds(() => !isOn(), 10_000));
+		door.cutPower();
+		door.powerOn();
+		assert.ok(await holds(() => !isOn(), 30_000));
 	});
 
 	it("goes off in a crash, and when the Cluster is closed", async () => {
