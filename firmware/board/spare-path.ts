@@ -2,6 +2,9 @@
  * UDP, with ESP-NOW as a spare path that needs no router (docs/network.md). If a datagram is for a member from which UDP has
  * brought nothing lately, the same sealed bytes go by ESP-NOW too. The seal drops a second copy.
  *
+ * A router that only delays is never silent for long. But its datagrams are then older than the frames that have overtaken
+ * them, and that keeps the second copies going too.
+ *
  * The Wi-Fi driver repeats each datagram to a dead router for about 26 ms, and UDP and ESP-NOW share its 16 send buffers.
  * So the board throttles UDP while that brings nothing from anybody. Any datagram that arrives ends the throttle.
  *
@@ -13,7 +16,8 @@ import type { Limits } from "../../core/limits.ts";
 import type { Member } from "../../core/replica/member.ts";
 import type { Replica } from "../../core/replica/replica.ts";
 import { NOT_FOR_NODE } from "../../core/secure/network.ts";
-import { BODY_OFFSET, CLIENT_ID, RECEIVER_AT, SENDER_AT } from "../../core/wire/frame.ts";
+import { HEAD_BYTES, SEQUENCE_AT } from "../../core/secure/sessions.ts";
+import { BODY_OFFSET, CLIENT_ID, HELLO_FLAG, RECEIVER_AT, SENDER_AT } from "../../core/wire/frame.ts";
 import { datagramSend, espNowOpen, espNowReceive, milliseconds, radioChannel } from "../../platform/moddable/natives";
 import { DeviceNetwork } from "../../platform/moddable/network.ts";
 import { ANSWER, OFFER, PROBE, ROUND_MS, SparePeers, TAKEN } from "./spare-peers.ts";
@@ -26,6 +30,14 @@ const SILENCE_MS = 200;
  * brings anything for the shortest election timeout, ESP-NOW may be what has failed, and an election needs UDP.
  */
 const THROTTLE_MS = 1200;
+/** Datagrams are compared with a frame for this long after it came. One that is late keeps the second copies going as long. */
+const LATE_MS = 2000;
+// A member's row of `lateness` has the sequence number of a recent frame, the time at which that came, and until when UDP
+// counts as late.
+const SEQUENCE = 0;
+const FRAME_MS = 1;
+const LATE_UNTIL_MS = 2;
+const ROW = 3;
 /** Throttled UDP is a token bucket, which gains one datagram in this time. */
 const TOKEN_MS = 200;
 /** The time in which the bucket fills. A copy of a frame only tests the router, so it waits for a full bucket and empties it. */
@@ -47,6 +59,14 @@ function isMemberAt({ addresses, raft }: Member, slot: number, id: number, addre
 	return id === CLIENT_ID || id === raft.slots.ids[slot];
 }
 
+/** @returns the sequence number of a sealed frame between members; NaN for any other frame */
+function sequenceOf(bytes: Uint8Array): number {
+	if (bytes[SENDER_AT] === CLIENT_ID || bytes[RECEIVER_AT] === CLIENT_ID || bytes[0] & HELLO_FLAG) return Number.NaN;
+	let sequence = 0;
+	for (let at = SEQUENCE_AT; at < HEAD_BYTES; at++) sequence = 256 * sequence + bytes[at];
+	return sequence;
+}
+
 export class SparePath extends DeviceNetwork {
 	/** Where the boards meet without a router. */
 	readonly channel: number;
@@ -57,6 +77,7 @@ export class SparePath extends DeviceNetwork {
 	private readonly queue: SpareQueue;
 	/** By slot: from when on the member counts as silent on UDP. */
 	private readonly silentMs: Float64Array;
+	private readonly lateness: Float64Array;
 	/** For the source of a frame, and for a hint. */
 	private readonly scratch = new Uint8Array(MAC_BYTES);
 	private wasUdp = true;
@@ -76,6 +97,7 @@ export class SparePath extends DeviceNetwork {
 		this.queue = new SpareQueue(slots);
 		this.peers = new SparePeers(this.queue, slots, port);
 		this.silentMs = new Float64Array(slots);
+		this.lateness = new Float64Array(ROW * slots);
 		this.isOpen = espNowOpen(onReadable);
 	}
 
@@ -92,17 +114,41 @@ export class SparePath extends DeviceNetwork {
 		if (this.passesThrottle(isCopy ? BUCKET_MS : TOKEN_MS)) datagramSend(address, port, buffer, length);
 	}
 
-	/** Sends by ESP-NOW to a member that is silent on UDP. @returns true if it did, and the path is known to reach the member */
+	/** Sends by ESP-NOW to a member that is silent or late on UDP. @returns true if it did, and the path is known to reach it */
 	private sendFrame(address: number, port: number, buffer: Uint8Array, length: number): boolean {
 		const member = this.owner.node?.member;
 		if (!member) return false;
 		let isCarried = false;
 		for (let slot = 0; slot < member.raft.slots.count; slot++)
-			if (isMemberAt(member, slot, buffer[RECEIVER_AT], address, port) && this.isSilent(slot)) {
+			if (isMemberAt(member, slot, buffer[RECEIVER_AT], address, port) && this.needsFrames(slot)) {
 				this.peers.send(slot, buffer, length);
 				if (this.peers.reaches(slot)) isCarried = true;
 			}
 		return isCarried;
+	}
+
+	private needsFrames(slot: number): boolean {
+		const nowMs = milliseconds();
+		return nowMs >= this.silentMs[slot] || nowMs < this.lateness[ROW * slot + LATE_UNTIL_MS];
+	}
+
+	private noteDatagram(slot: number, buffer: Uint8Array, nowMs: number): void {
+		const { lateness } = this;
+		const row = ROW * slot;
+		const sinceMs = nowMs - lateness[row + FRAME_MS];
+		this.silentMs[slot] = nowMs + SILENCE_MS;
+		if (sinceMs > SILENCE_MS && sinceMs < LATE_MS && sequenceOf(buffer) <= lateness[row + SEQUENCE])
+			lateness[row + LATE_UNTIL_MS] = nowMs + LATE_MS;
+	}
+
+	private noteFrame(slot: number, buffer: Uint8Array, nowMs: number): void {
+		const { lateness } = this;
+		const row = ROW * slot;
+		if (nowMs < lateness[row + FRAME_MS] + LATE_MS / 2) return;
+		const sequence = sequenceOf(buffer);
+		if (Number.isNaN(sequence)) return;
+		lateness[row + SEQUENCE] = sequence;
+		lateness[row + FRAME_MS] = nowMs;
 	}
 
 	private passesThrottle(costMs: number): boolean {
@@ -125,7 +171,7 @@ export class SparePath extends DeviceNetwork {
 		if (!member) return length;
 		for (let slot = 0; slot < member.raft.slots.count; slot++)
 			if (isMemberAt(member, slot, buffer[SENDER_AT], this.sourceAddress, this.sourcePort))
-				this.silentMs[slot] = nowMs + SILENCE_MS;
+				this.noteDatagram(slot, buffer, nowMs);
 		return length;
 	}
 
@@ -148,7 +194,9 @@ export class SparePath extends DeviceNetwork {
 		if (slot === NOBODY || member.addresses.ports[slot] === 0) return NOT_FOR_NODE;
 		// Anybody can send from a member's MAC address, and so give one member's frame the address of another.
 		if (buffer[SENDER_AT] !== CLIENT_ID && buffer[SENDER_AT] !== member.raft.slots.ids[slot]) return NOT_FOR_NODE;
-		this.throttleUntilMs = milliseconds() + THROTTLE_MS;
+		const nowMs = milliseconds();
+		this.noteFrame(slot, buffer, nowMs);
+		this.throttleUntilMs = nowMs + THROTTLE_MS;
 		this.sourceAddress = member.addresses.addresses[slot];
 		this.sourcePort = member.addresses.ports[slot];
 		return length;

@@ -6,6 +6,7 @@ import { RECEIVER_AT, SENDER_AT } from "../../../core/wire/frame.ts";
 import { parseKey } from "../../../firmware/board/key.ts";
 import type { Board } from "../../../host/testing/board.ts";
 import { Boards } from "../../../host/testing/boards.ts";
+import type { Datagram } from "../../../host/testing/esp32/air.ts";
 import { addressNumber } from "../../../platform/node/drivers/network.ts";
 import { Random } from "../../../sim/random.ts";
 import { Bench, CLUSTER, KEY } from "./bench.ts";
@@ -78,6 +79,33 @@ describe("the spare path", () => {
 			assert.equal(frames.some(isData), isolates);
 		}
 	});
+
+	for (const [delayMs, riseMs] of [
+		[650, 0],
+		[950, 0],
+		[800, 30_000],
+	])
+		it(`carries the cluster while the router's delay rises to ${delayMs} ms within ${riseMs} ms, and no longer`, async () => {
+			const boards = await start();
+			const { network, nowMs } = boards;
+			const [send, deliver] = [network.send.bind(network), network.deliver.bind(network)];
+			const [queue, random] = [[] as { dueMs: number; datagram: Datagram }[], new Random(1)];
+			network.send = (datagram) => {
+				const part = Math.min(1, (boards.nowMs - nowMs + 1) / riseMs);
+				const jitterMs = part < 1 ? random.below(100) : 0;
+				queue.push({ datagram, dueMs: boards.nowMs + part * delayMs + jitterMs });
+			};
+			network.deliver = () => {
+				while (queue[0]?.dueMs <= boards.nowMs) send((queue.shift() ?? assert.fail()).datagram);
+				deliver();
+			};
+			await assertPumps(boards, 90_000);
+			network.send = send;
+			await assertPumps(boards, 10_000);
+			const frames = record(leaderFirst(boards)[0]);
+			await assertPumps(boards, 10_000);
+			assert.ok(!frames.some(isData));
+		});
 
 	it("throttles UDP while only ESP-NOW brings anything, also for a laptop, and until one datagram arrives", async () => {
 		const boards = await start();
