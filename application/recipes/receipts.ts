@@ -99,7 +99,7 @@ export class Receipts {
 	/** This board's writes in order: the first may run, and the others wait for their turn. */
 	readonly line: Wait[] = [];
 	private readonly cluster: Cluster;
-	/** The number of the program's writes that are queued or running. `admit` limits it to CALLS_MAX. */
+	/** The number of the program's writes that are queued or running. `admit` limits it. */
 	private count = 0;
 
 	private constructor(cluster: Cluster, runtime: Runtime) {
@@ -124,8 +124,8 @@ export class Receipts {
 	 * Limits the number of waiting writes. Use it for each write that a program could start any number of times.
 	 * @returns the call's rejected promise if too many writes wait
 	 */
-	admit(wait: Wait): Promise<never> | undefined {
-		if (this.count >= CALLS_MAX) return this.runtime.refused(new ClusterError(BUSY, wait.subject));
+	admit(wait: Wait, most = CALLS_MAX): Promise<never> | undefined {
+		if (this.count >= most) return this.runtime.refused(new ClusterError(BUSY, wait.subject));
 		this.count++;
 		return undefined;
 	}

@@ -1,7 +1,7 @@
 /** Read-modify-write operations on one key: `update`, and `add` for counters. */
 import { TARGET_MOD_REVISION } from "../../core/program.ts";
 import { DONE } from "../../core/reasons.ts";
-import { rejecting } from "../calls/promised.ts";
+import { CALLS_MAX, rejecting } from "../calls/promised.ts";
 import type { Draft } from "../calls/transaction.ts";
 import type { Wait } from "../calls/waiting.ts";
 import type { Cluster } from "../cluster.ts";
@@ -21,6 +21,12 @@ import {
 } from "../runtime/data.ts";
 import type { Runtime } from "../runtime/runtime.ts";
 import { Queued, Receipts } from "./receipts.ts";
+
+/**
+ * A batch of `add` waits for the turns of all boards that compete for its key, so more calls may join it. Each takes as much
+ * memory as any waiting call, and a C3 has room for no more (docs/internals/design.md).
+ */
+const CONTESTED_CALLS_MAX = 12;
 
 /**
  * Reads a key, and adds a write of its new value to the transaction `draft`, conditional on the key being unchanged.
@@ -183,13 +189,14 @@ class Additions extends Change<number> {
 	}
 
 	join(amount: number): Promise<number> {
-		const refusal = this.receipts.admit(this);
+		const { receipts, runtime } = this;
+		const refusal = receipts.admit(this, receipts.tickets.isContested(runtime.nowMs) ? CONTESTED_CALLS_MAX : CALLS_MAX);
 		if (refusal) return refusal;
 		const call = { amount } as Additions["calls"][number];
 		call.promise = new Promise((resolve) => (call.resolve = resolve));
 		this.calls ??= [this];
 		this.calls.push(call);
-		return this.runtime.traced(call.promise);
+		return runtime.traced(call.promise);
 	}
 
 	protected override async run(reason: number): Promise<void> {
@@ -239,7 +246,8 @@ class Additions extends Change<number> {
 
 /**
  * Adds a whole number to a counter, exactly once. The counter is a key whose value is a decimal number, and a missing
- * key counts as 0. During an outage the call waits.
+ * key counts as 0. During an outage the call waits. Eight calls may be pending, or twelve while other boards compete for
+ * their key. A further one rejects with `BUSY`.
  * @returns the new value of the counter
  * @throws `RangeError` if the key's value is not a whole number
  * @example

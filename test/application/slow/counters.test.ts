@@ -31,6 +31,21 @@ describe("a board with a slow link", () => {
 			assert.ok(sorted(sums.flat()).every((sum, at) => sum === at + 1));
 		});
 
+	it("may have twelve calls of add waiting while others compete for the key, and no more", async () => {
+		const { leader, plant, second } = await elected();
+		plant.slow(second, 100);
+		const calls = [add(second.cluster, "n", 1000)];
+		while (!leader.cluster.get(`balsa/receipt/${second.id}`)?.startsWith("?")) {
+			assert.ok(plant.nowMs < 30_000);
+			void add(leader.cluster, "n");
+			await plant.advance(100);
+		}
+		while (calls.length < 12) calls.push(add(second.cluster, "n", 1000));
+		await assert.rejects(add(second.cluster, "n"), { code: "BUSY" });
+		await assert.rejects(update(second.cluster, "m", String), { code: "BUSY" });
+		assert.equal(Math.floor((await plant.wait(Promise.all(calls)))[11] / 1000), 12);
+	});
+
 	it("gets its update, its push and its finish through beside two boards that never pause", async () => {
 		const { leader, plant, second, third } = await elected();
 		plant.slow(third, 200);
