@@ -163,7 +163,7 @@ export function report(runtime: Runtime, kind: number, name: string, thrown: unk
 	const error = thrown instanceof Error ? thrown : null;
 	host.print(`${name} has thrown ${error === null ? textOf(thrown) : `${error.name}: ${error.message}`}`);
 	const lines = String(error?.stack).split("\n");
-	const frames = lines.map((line) => line.trim()).filter((line) => line.startsWith("at "));
+	const frames = lines.map((line) => line.replace(" ()", "").trim()).filter((line) => line.startsWith("at "));
 	for (const frame of frames.slice(0, FRAMES_MAX)) host.print(`  ${frame}`);
 
 	// The node's ring buffer of events is small. A callback that keeps throwing must not push the events of elections out

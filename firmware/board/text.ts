@@ -67,5 +67,6 @@ export function messageOf(error: unknown): string {
 /** @returns the first lines of an error's stack trace that name a function or a file */
 export function framesOf(error: unknown): string[] {
 	const lines = error instanceof Error ? String(error.stack).split("\n", STACK_LINES_MAX) : [];
-	return lines.map((line) => line.trim()).filter((line) => line.startsWith("at "));
+	// XS writes "()" for a place that it does not know.
+	return lines.map((line) => line.replace(" ()", "").trim()).filter((line) => line.startsWith("at "));
 }

@@ -91,6 +91,20 @@ describe("a member whose program fails", () => {
 		assert.deepEqual([count(board, /pauses for/), count(board, /node running/)], [2, 0]);
 	});
 
+	it("names only the frames of an error that say something", async () => {
+		// As XS writes the frames of code without lines.
+		const stack = "Error: bad program\n at ()\n at report ()\n at (main.js:7)";
+		const thrown = Object.assign(new Error("bad program"), { stack });
+		const { board, boards, state } = await start(({ Cluster, Timer }) => [
+			new Cluster(),
+			Timer.set(() => assert.fail(thrown), 8000),
+		]);
+		await boards.advance(7000);
+		state.main = idle;
+		await boards.advance(5000);
+		assert.equal(failureOf(board)?.error, "Error: bad program, at report, at (main.js:7)");
+	});
+
 	it("reports a crash with its error, a hang without that error, and nothing after a planned restart", async () => {
 		const { board, boards, state } = await start(({ Cluster, Timer }) => [new Cluster(), Timer.set(fail, 8000)]);
 		await boards.advance(7000);
