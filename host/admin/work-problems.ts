@@ -1,6 +1,7 @@
 /** Words what the members' programs report about their work: alarms, jobs, queues and writes. */
 import { ENDLESS_REST, type Finding, type ListedCode } from "../../core/wire/problems.ts";
 import { inert } from "../../firmware/board/text.ts";
+import { quoted } from "../terminal/help.ts";
 import type { Diagnosis } from "./status-problems.ts";
 
 /** @returns the text in one line that cannot steer a terminal */
@@ -27,7 +28,7 @@ function wordsOf(members: readonly number[], subject: string, detail: string, is
 		},
 		JOB_FAULT: {
 			code: "JOB_FAULT",
-			message: `${who} cannot do the job ${subject}: ${detail}. Repair that, and reset the fault if the program latches it. If the program no longer knows the fault, run: balsa put balsa/reset "${members.join(",")} ${subject}" (docs/alerts.md)`,
+			message: `${who} cannot do the job ${subject}: ${detail}. Repair that, and reset the fault if the program latches it. If the program no longer knows the fault, run: balsa put balsa/reset ${quoted(`${members.join(",")} ${subject}`)} (docs/alerts.md)`,
 		},
 		PROGRAM_ERROR: {
 			code: "PROGRAM_ERROR",

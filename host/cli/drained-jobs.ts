@@ -5,6 +5,7 @@ import { DONE } from "../../core/reasons.ts";
 import { inert } from "../../firmware/board/text.ts";
 import type { BalsaClient } from "../../platform/node/client/client.ts";
 import { type JobState, readJobs } from "../../platform/node/client/records.ts";
+import { oneLine } from "../admin/work-problems.ts";
 
 const LOOK_MS = 100;
 /** Time limit of one question. */
@@ -39,7 +40,7 @@ async function outcomeOf(client: BalsaClient, member: number, job: JobState): Pr
 	const stays = (why: string, isFinal: boolean) => ({ text: `stays on member ${member}, because ${why}`, isFinal });
 	if (!own.some(({ runningMs }) => runningMs > 0)) {
 		if (queue.length === 0 || isOwn(queue[0])) return { text: "has stopped, and no board holds it", isFinal: false };
-		return { text: `has moved to ${inert(Buffer.from(queue[0].value).toString())}`, isFinal: true };
+		return { text: `has moved to ${oneLine(Buffer.from(queue[0].value).toString())}`, isFinal: true };
 	}
 	if (!queue.some(isOwn)) return stays("it is a share, which drives that board's own load", true);
 	if (queue.every(isOwn)) return stays("it has no standby", true);

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
 import { programProblems } from "../../../host/admin/program-problems.ts";
 import { workProblems } from "../../../host/admin/work-problems.ts";
 
@@ -29,5 +30,12 @@ describe("the failure of a program", () => {
 			workProblems(new Map([[2, findings]])).map(({ message }) => message),
 			["the job pump has an output that stays off on member 2: pin 4 is off (docs/application.md)"],
 		);
+	});
+
+	it("suggests a reset that a shell passes on unchanged", () => {
+		const name = `Joe's "big" $HOME \`pump\``;
+		const [{ message }] = workProblems(new Map([[2, [{ code: "JOB_FAULT", name, text: "dry" }]]]));
+		const [word] = /(?<=balsa\/reset ).*(?= \(docs)/.exec(message) ?? assert.fail(message);
+		assert.equal(execFileSync("sh", ["-c", `printf %s ${word}`], { encoding: "utf8" }), `2 ${name}`);
 	});
 });

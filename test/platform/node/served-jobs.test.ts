@@ -71,7 +71,7 @@ describe("the jobs of members on Node.js", () => {
 		const [first, second] = [real(1), real(2)];
 		const held = [first.lead("pump"), first.lead("valve"), share(first, "fuse", { total: 2 })];
 		await until(() => held.every(({ token }) => token > 0));
-		const standby = second.lead("pump");
+		const standby = second.lead("pump", { label: "board\n2" });
 		await until(async () => (await waiters("pump")) === 2);
 		const { code, out } = await hosts.balsa("drain", "1", "--timeout", "30000");
 		assert.deepEqual(out.split("\n").slice(0, 3), [
