@@ -11,6 +11,7 @@ import { measureDelay } from "./delay.ts";
 import { pause } from "./follow.ts";
 import type { Retained } from "./retained.ts";
 import { PING, Rival, type RivalOptions } from "./rival.ts";
+import { subscribe } from "./subscribe.ts";
 import { EXPIRY_SECONDS } from "./topics.ts";
 
 export type Login = Pick<IClientOptions, "username" | "password" | "ca" | "cert" | "key">;
@@ -48,6 +49,8 @@ const PACKET_BYTES_MAX = 256 * 1024;
 const RENEWALS = 3;
 /** How many published messages may wait for their acknowledgement, unless the broker allows fewer. */
 const UNACKNOWLEDGED_MAX = 16;
+/** A connection warns of this many refused topics, because a user without rights would get a line for each key. */
+const NAMED_MAX = 10;
 /** MQTT 5, 2.4: a bad user name or password, not authorized, and banned. */
 const LOGIN_REFUSED = [0x86, 0x87, 0x8a];
 /** The codes for an unsupported protocol version, in MQTT 5 and in MQTT 3.1.1. */
@@ -207,6 +210,12 @@ export class Broker {
 		await this.#subscribe(client);
 		const properties = { ...this.#marked.properties, messageExpiryInterval: this.#expirySeconds };
 		const expiring = { ...this.#marked, properties };
+		const named = new Set<string>();
+		const warnOf = (topic: string, { message }: Error) => {
+			if (named.has(topic) || named.size >= NAMED_MAX) return;
+			named.add(topic);
+			this.#warn(`the broker refuses the topic ${topic}: ${message}; check the user's rights (docs/mqtt.md)`);
+		};
 		let room = Math.min(receiveMaximum, UNACKNOWLEDGED_MAX);
 		const publish = () => {
 			const message = room > 0 ? retained.next() : undefined;
@@ -214,7 +223,7 @@ export class Broker {
 			room--;
 			client.publish(...message, topics.expires(message[0]) ? expiring : this.#marked, (error) => {
 				if (retained.onDue !== publish) return;
-				if (error) this.#warn(`the broker refuses a topic: ${error.message}; check the user's rights (docs/mqtt.md)`);
+				if (error) warnOf(message[0], error);
 				room++;
 				publish();
 			});
@@ -241,9 +250,9 @@ export class Broker {
 		});
 		// The bridge also works for a user who lacks the right to this topic.
 		client.subscribe(topics.bridge, () => {});
-		await client.subscribeAsync([...filters]);
+		for (const filter of filters) await subscribe(client, filter);
 		// Without `rap` (retain as published), the broker would clear the retain flag of a command that it forwards live.
-		if (onCommand !== undefined) await client.subscribeAsync(`${topics.commands}#`, { qos: 0, rap: true });
+		if (onCommand !== undefined) await subscribe(client, `${topics.commands}#`, { qos: 0, rap: true });
 	}
 
 	/** Publishes "offline" and disconnects. If the broker does not answer in time, the last will says "offline" instead. */

@@ -10,6 +10,7 @@ import type { MqttClient } from "mqtt";
 import { parseClusterId } from "../../platform/node/drivers/cluster-id.ts";
 import { type CommandFailure, refused } from "../terminal/exit.ts";
 import { pause } from "./follow.ts";
+import { subscribe } from "./subscribe.ts";
 import type { Topics } from "./topics.ts";
 
 export const PING = "ping";
@@ -40,22 +41,24 @@ export class Rival {
 	}
 
 	/**
-	 * @returns whether the broker remembers whose topics these are
+	 * MQTT does not say how soon a retained message comes, so the subscription stays. If the topics turn out to be another
+	 * cluster's only later, the client emits the CommandFailure.
+	 * @returns whether the broker has already said whose topics these are
 	 * @throws CommandFailure if they are another cluster's
 	 */
 	async checkOwner(client: MqttClient): Promise<boolean> {
 		const { clusterId } = this.#options.topics;
-		let owner = "";
-		client.on("message", (topic, payload) => {
-			if (topic === clusterId) owner = `${payload}`;
+		let [hasOwner, refusal] = [false, undefined as CommandFailure | undefined];
+		client.on("message", (topic, payload, { retain }) => {
+			if (topic !== clusterId || !retain || parseClusterId(`${payload}`) === undefined) return;
+			[hasOwner, refusal] = [true, this.#refusalBy(`${payload}`)];
+			if (refusal !== undefined) client.emit("error", refusal);
 		});
-		await client.subscribeAsync(clusterId);
-		// The broker answers this after it has sent the retained message.
-		await client.unsubscribeAsync(clusterId);
-		if (parseClusterId(owner) === undefined) return false;
-		const refusal = this.#refusalBy(owner);
+		await subscribe(client, clusterId);
+		// Most brokers answer this after they have sent the retained message.
+		await subscribe(client, clusterId);
 		if (refusal !== undefined) throw refusal;
-		return true;
+		return hasOwner;
 	}
 
 	/**
@@ -75,9 +78,9 @@ export class Rival {
 			[pings, this.#wasHeard] = [PINGS_AFTER_RIVAL, true];
 			this.#onHeard();
 		});
-		await client.subscribeAsync(status);
-		// The broker answers this after it has sent the retained status.
-		await client.subscribeAsync(bridge);
+		await subscribe(client, status);
+		// Most brokers answer this after they have sent the retained status.
+		await subscribe(client, bridge);
 		for (; pings > 0 && client.connected && !signal.aborted; pings--) {
 			// Wait for the acknowledgement, so that a silent broker is not mistaken for a silent bridge.
 			await client.publishAsync(bridge, PING, { qos: 1 });

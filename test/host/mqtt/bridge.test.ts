@@ -16,6 +16,7 @@ import { RunningCommand } from "../cli/running-command.ts";
 import { report } from "../entities/failed-program.ts";
 import { deleteWithWaiters, putWaiter } from "../entities/waiter.ts";
 import { HAS_MOSQUITTO, Mosquitto, passwordFile } from "./mosquitto.ts";
+import { Relay } from "./relay.ts";
 
 const WAIT_MS = 60_000;
 const IDS = [1, 2, 3];
@@ -296,6 +297,25 @@ const [, ENTITIES] = /```json\n(.*?)```/s.exec(readFileSync(join(ROOT, "docs/pag
 		await seeOne("house/cluster-id", barn);
 		await isRefused(startAt("house", "--prefix", "pump/"), barn);
 		await kill(restored);
+	});
+
+	it("leaves another cluster's topic alone at a broker that sends retained messages late", async () => {
+		const owner = await broker.client({ protocolVersion: 5 });
+		await owner.publishAsync("late/cluster-id", "0ba15a00000000ba", { qos: 1, retain: true });
+		const relay = await Relay.to(broker.port);
+		relay.lateTopic = "late/cluster-id";
+		const late = start(relay.url, "--topic", "late", "--prefix", "pump/", "--no-discovery");
+		await isRefused(late, "0ba15a00000000ba").finally(() => relay.close());
+	});
+
+	it("names the topics that the broker refuses", async () => {
+		writeFileSync(file("acl"), "topic readwrite #\ntopic deny balsa/state/pump/mode\n");
+		const strict = await Mosquitto.start(cluster.folder, ["allow_anonymous true", `acl_file ${file("acl")}`]);
+		brokers.push(strict);
+		const refused = start(strict.url, "--prefix", "pump/", "--no-discovery");
+		await refused.until(/refuses.*\n/);
+		assert.match(refused.output, /the broker refuses the topic balsa\/state\/pump\/mode: .*Not authorized/);
+		await kill(refused);
 	});
 
 	it("asks before it takes topics that the broker has forgotten, because their bridge may be about to return", async () => {

@@ -1,10 +1,15 @@
 /** The network between the bridge and the broker. */
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
+import { generate, parser } from "mqtt-packet";
+
+const LATE_MS = 500;
 
 export class Relay {
 	/** Changes what the bridge sends, as latin1. */
 	change = (sent: string): string => sent;
+	/** A message from the broker on this topic comes so late that the answers behind it overtake it. */
+	lateTopic: string | undefined;
 	readonly #server = createServer();
 	readonly #toBroker: Socket[] = [];
 
@@ -15,11 +20,21 @@ export class Relay {
 			const far = connect(port, "127.0.0.1");
 			relay.#toBroker.push(far);
 			near.on("error", () => {}).on("data", (data) => far.write(relay.change(data.toString("latin1")), "latin1"));
-			far.on("error", () => {}).on("data", (data) => near.write(data));
+			far.on("error", () => {}).on("data", relay.#passingTo(near));
 			far.on("close", () => near.destroy());
 		});
 		await once(relay.#server.listen(0, "127.0.0.1"), "listening");
 		return relay;
+	}
+
+	#passingTo(near: Socket): (data: Buffer) => void {
+		if (this.lateTopic === undefined) return (data) => near.write(data);
+		const packets = parser({ protocolVersion: 5 }).on("packet", (packet) => {
+			const write = () => near.write(generate(packet, { protocolVersion: 5 }));
+			if (packet.cmd === "publish" && packet.topic === this.lateTopic) setTimeout(write, LATE_MS);
+			else write();
+		});
+		return (data) => packets.parse(data);
 	}
 
 	get url(): string {
