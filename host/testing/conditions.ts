@@ -30,8 +30,8 @@ export function unmet(name: string, when: string, condition: Condition<never>, a
 }
 
 /**
- * A rule or `atEnd` may only assert, and never return anything. But once it has returned a value, `undefined` is an
- * answer, as from a `find` that has found nothing.
+ * A rule or `atEnd` may only assert, and never return anything. But once it has returned a truthy value, `undefined` is
+ * an answer, as from a `find` that has found nothing.
  * @returns the same condition, which now gives `true` in place of an `undefined` that means nothing
  */
 export function mayOnlyAssert<Boards extends { readonly nowMs: number }>(
@@ -42,7 +42,7 @@ export function mayOnlyAssert<Boards extends { readonly nowMs: number }>(
 	return quoting(condition, (boards) => {
 		const answer = ask(condition, boards);
 		if (answer === undefined && hasAnswered) throw unmet(name, `at ${boards.nowMs} ms`, condition, answer);
-		hasAnswered ||= answer !== undefined;
+		hasAnswered ||= Boolean(answer);
 		return answer === undefined || answer;
 	});
 }

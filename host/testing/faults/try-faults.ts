@@ -170,13 +170,12 @@ function check(options: FaultOptions): void {
 	for (const name of ["goalMs", "pauseMs", "extraMs"] as const) checkRange(options[name] ?? 0, name, 0, 1e9);
 }
 
-/** All runs share the conditions, so that `undefined` fails one that has returned a value in any of them. */
+/** A run may call `atEnd` only once. So all runs share it, and `undefined` fails it once it has held in any of them. */
 function completed(options: FaultOptions): FaultOptions {
-	const { atEnd, rule, strict = true } = options;
+	const { atEnd, strict = true } = options;
 	return {
 		...options,
 		strict,
-		...(rule && { rule: mayOnlyAssert("the rule", rule) }),
 		...(atEnd && { atEnd: mayOnlyAssert("atEnd", atEnd) }),
 	};
 }

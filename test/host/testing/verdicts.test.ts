@@ -38,6 +38,19 @@ describe("the verdict of a test", () => {
 		await assert.rejects(boards.advance(MINUTE), /the rule does not hold.*returned undefined/s);
 	});
 
+	for (const [what, rule] of Object.entries({
+		"returns only false": (boards: Boards) => (boards.all[0].boots > 1 ? false : undefined),
+		"finds nothing at first": ({ all, nowMs }: Boards) => all.find(({ boots }) => nowMs > 100 && boots === 1),
+	}))
+		it(`blames the fault, and not the start, for a rule that ${what}`, () => {
+			const options = { ...SHORT, program: project(PUMP), boards: 1, key: false, seeds: 1, faults: 10, rule };
+			return assert.rejects(tryQuietly(options), ({ message }) => {
+				assert.match(message, /the rule does not hold at [1-9]/);
+				assert.doesNotMatch(message, /without faults/);
+				return true;
+			});
+		});
+
 	it("fails for an atEnd that has given a value in an earlier run", () => {
 		const answers = [true];
 		return assert.rejects(tried(PUMP, { ...SHORT, seeds: 2, atEnd: () => answers.pop() }), /seed 2: atEnd does not/);

@@ -7,7 +7,7 @@ import type { Stint, Survey } from "./survey.ts";
 import { firstFailure, type Trials, WATCHDOG_MS } from "./trial.ts";
 
 const ADVICE =
-	"a plain pin or a PWM output keeps its level while its program hangs, unless its job has an onStop. An output of a job goes off within the lease (docs/application.md#outputs-of-a-job). If that does no harm, let the rule leave out a board while its isHanging is true";
+	"a plain pin or a PWM output keeps its level while its program hangs, if its job has outputs and no onStop. An output of a job goes off within the lease (docs/application.md#outputs-of-a-job). If that does no harm, let the rule leave out a board while its isHanging is true";
 
 async function hang(stage: Stage, { id, work }: Stint, atMs: number): Promise<void> {
 	const board = stage.boards.all[id - 1];

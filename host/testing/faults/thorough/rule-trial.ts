@@ -1,7 +1,7 @@
 /** A run with one fault under which the test's rule must hold. Warnings and `atEnd` do not count in it. */
 import { NoCluster } from "../../board.ts";
 import type { Rule } from "../../boards.ts";
-import { quoting } from "../../conditions.ts";
+import { mayOnlyAssert, quoting } from "../../conditions.ts";
 import { type Outcome, type RunOptions, run } from "../run.ts";
 import type { Stage } from "../stage.ts";
 import { judged, quiet, type Trial, type Trials, unjudged } from "./trial.ts";
@@ -33,7 +33,7 @@ export async function runTrial(
 ): Promise<Outcome> {
 	let isOver = false;
 	const conditions = {
-		...(options.rule && { rule: lenient(options.rule, () => isOver) }),
+		...(options.rule && { rule: lenient(mayOnlyAssert("the rule", options.rule), () => isOver) }),
 		...(goal && { goal: lenient(goal, () => isOver) }),
 	};
 	const outcome = await run({ ...unjudged(options), ...conditions }, programs, () => [], {
