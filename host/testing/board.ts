@@ -199,9 +199,7 @@ export class Board implements Connections {
 		chip.name = bench.chipName;
 		chip.onOutput = (bytes) => this.#print(bytes.toString());
 		chip.onOverdue = () =>
-			bench.usage.warn(
-				"a board restarts, because Timer.delay has outlasted a lease. Block for less than a second",
-			);
+			bench.usage.warn("a board restarts, because Timer.delay has outlasted a lease. Block for less than a second");
 		chip.beforeBoot = () => {
 			this.#isRestarting = false;
 			if (this.#boots > 0) bench.onRestart();
@@ -378,7 +376,7 @@ export class Board implements Connections {
 	 */
 	attachI2C(address: number, device: I2CDevice | null): void {
 		this.#showInput(`input at I2C address ${address}`, device ? "connected" : "disconnected");
-		this.#wiring.attachI2C(address, device);
+		this.#wiring.attachI2C(address, device, true);
 	}
 
 	/**
@@ -387,18 +385,17 @@ export class Board implements Connections {
 	 */
 	attachSerial(port: number, device: SerialDevice | null): void {
 		this.#showInput(`input at serial port ${port}`, device ? "connected" : "disconnected");
-		this.#wiring.attachSerial(port, device);
+		this.#wiring.attachSerial(port, device, true);
 	}
 
 	/**
-	 * Connects simulated DS18B20 thermometers to the 1-Wire bus at a pin. They stay connected through power cuts, unless
-	 * `main.devices.js` attaches others at the next boot.
+	 * Connects simulated DS18B20 thermometers to the 1-Wire bus at a pin. They stay connected through power cuts.
 	 * @param sensors all that the bus has from now on. `null` stands for one that is disconnected
 	 * @example
 	 * boards.all[0].attachOneWire(2, [{ celsius: 21.5 }]);
 	 */
 	attachOneWire(pin: number, sensors: readonly (DS18B20 | null)[]): void {
-		this.#wiring.attachOneWire(pin, sensors);
+		this.#wiring.attachOneWire(pin, sensors, true);
 		this.#showInput(`input at 1-Wire pin ${pin}`, sensors.some(Boolean) ? "connected" : "disconnected");
 	}
 

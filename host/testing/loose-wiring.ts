@@ -28,6 +28,8 @@ const atOneWire = (pin: number, index: number) => `DS18B20 number ${index + 1} a
 export class LooseWiring extends Wiring {
 	/** The names of all devices that were ever attached, or have sent something. */
 	readonly devices = new Set<string>();
+	/** The buses and addresses whose devices the test has chosen. `main.devices.js` leaves them alone at each boot. */
+	readonly #ofTest = new Set<string>();
 	readonly #onDevice: OnDevice;
 	/** The ports with delayed bytes. */
 	readonly #busy = new Set<number>();
@@ -42,17 +44,25 @@ export class LooseWiring extends Wiring {
 		this.#busy.clear();
 	}
 
-	override attachI2C(address: number, device: I2CDevice | null): void {
+	#mayAttach(place: string, isOfTest: boolean): boolean {
+		if (isOfTest) this.#ofTest.add(place);
+		return isOfTest || !this.#ofTest.has(place);
+	}
+
+	override attachI2C(address: number, device: I2CDevice | null, isOfTest = false): void {
+		if (!this.#mayAttach(atI2C(address), isOfTest)) return;
 		super.attachI2C(address, device);
 		if (device) this.devices.add(atI2C(address));
 	}
 
-	override attachSerial(port: number, device: SerialDevice | null): void {
+	override attachSerial(port: number, device: SerialDevice | null, isOfTest = false): void {
+		if (!this.#mayAttach(atSerial(port), isOfTest)) return;
 		super.attachSerial(port, device);
 		if (device) this.devices.add(atSerial(port));
 	}
 
-	override attachOneWire(pin: number, sensors: readonly (DS18B20 | null)[]): void {
+	override attachOneWire(pin: number, sensors: readonly (DS18B20 | null)[], isOfTest = false): void {
+		if (!this.#mayAttach(atOneWire(pin, 0), isOfTest)) return;
 		super.attachOneWire(pin, sensors);
 		for (const [at, sensor] of sensors.entries()) if (sensor) this.devices.add(atOneWire(pin, at));
 	}

@@ -183,6 +183,16 @@ describe("the examples in docstrings", () => {
 		const boards = await Boards.start({ program, boards: 1, strict: true });
 		boards.all[0].setAnalog(1, 2.1);
 		await boards.until(() => boards.all[0].lines.includes("echo 21,0"));
+		// What the test attaches comes first, also at a later boot.
+		const wired = await Boards.start({
+			program,
+			boards: 1,
+			wire: (one) => one.attachI2C(0x48, { read: () => [7, 7] }),
+		});
+		await wired.until(() => wired.all[0].lines.includes("echo 7,7"), 10_000);
+		wired.all[0].attachSerial(1, { write: () => wired.all[0].sendSerial(1, [9]) });
+		wired.all[0].powerOn();
+		await wired.until(() => wired.all[0].lines.includes("echo 9"), 10_000);
 	});
 
 	it("are good files of entities, those of docs/page.md and docs/recipes.md", () => {
