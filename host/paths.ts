@@ -4,9 +4,11 @@ import { homedir } from "node:os";
 import { dirname, isAbsolute, join } from "node:path";
 
 export const ROOT = packageAround(join(import.meta.dirname, ".."));
+const PACKAGE = join(ROOT, "package.json");
 /** The package has the command only as a bundle. */
 export const IS_INSTALLED = !existsSync(join(ROOT, "host/cli/main.ts"));
-export const VERSION: string = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8")).version;
+/** A script that has bundled this module may lie outside any package. */
+export const VERSION: string = (existsSync(PACKAGE) && JSON.parse(readFileSync(PACKAGE, "utf8")).version) || "unknown";
 
 /** What can be made again. */
 export const BUILD = IS_INSTALLED
@@ -23,7 +25,8 @@ export const NATIVE = join(ROOT, "platform", "native");
 
 /** In an installed package, this module is also part of `balsa/testing`, which lies deeper than its source. */
 function packageAround(folder: string): string {
-	return existsSync(join(folder, "package.json")) ? folder : packageAround(dirname(folder));
+	const parent = dirname(folder);
+	return parent === folder || existsSync(join(folder, "package.json")) ? folder : packageAround(parent);
 }
 
 /** @param variable of the XDG Base Directory Specification, which ignores a relative path */
