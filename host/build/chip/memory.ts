@@ -13,7 +13,7 @@ import { readManifest } from "../moddable/manifest.ts";
 import { targetIn } from "../project.ts";
 import { inFolder } from "../toolchain/bytecode.ts";
 import type { Report } from "../toolchain/engine.ts";
-import { BOARD_MEMORY, type Creation, checkMemory } from "../toolchain/memory.ts";
+import { BOARD_MEMORY, type Creation, checkMemory, SLOT_BYTES } from "../toolchain/memory.ts";
 import { CORTEX_M } from "../toolchain/processors.ts";
 import { adopted, journalOf } from "./adoption.ts";
 import { buildChipImage } from "./image.ts";
@@ -27,8 +27,8 @@ const PERIOD_MS = 60_000 / PERIODS_PER_MINUTE;
 const LEAK_BYTES_MIN = 16;
 /** The emulator takes less than a second for a period. */
 const SILENCE_MS = 120_000;
-/** The pools of profile F, which fit those chips. */
-const LARGER_POOLS = '"creation": { "heap": { "initial": 6400 }, "chunk": { "initial": 110592 } }';
+/** What the advice adds to each pool. */
+const MORE_BYTES = 10_240;
 const LINES_SHOWN = 40;
 /** Lines and stack frames that a chip would not print. */
 const OF_STAND_INS = /^(chip: |qemu-|the radio starts|\s*$| +at (runJobs|.*\b(emulated|hardware)\/))/;
@@ -88,7 +88,12 @@ function memoryOf(output: string, minutes: number): Omit<Memory, keyof Stack> {
 	};
 }
 
-function failureOf(output: string, isTimedOut: boolean): Refusal {
+function largerPools({ chunk, heap }: Creation): string {
+	const [slots, bytes] = [heap.initial + MORE_BYTES / SLOT_BYTES, chunk.initial + MORE_BYTES];
+	return `"creation": { "heap": { "initial": ${slots} }, "chunk": { "initial": ${bytes} } }`;
+}
+
+function failureOf(output: string, isTimedOut: boolean, creation: Creation): Refusal {
 	const seconds = ((rowsOf(output, "period").length + 1) * PERIOD_MS) / 1000;
 	const fromError = output.slice(Math.max(0, output.search(/^(engine:|uncaught|nobody has caught)/m)));
 	const lines = fromError.split(/\r?\n/).filter((line) => !OF_STAND_INS.test(line));
@@ -96,7 +101,7 @@ function failureOf(output: string, isTimedOut: boolean): Refusal {
 	if (/^engine: not enough memory/m.test(output))
 		return new Refusal(
 			"OUT_OF_MEMORY",
-			`the program does not fit its chip, whose memory ran out within ${seconds} s. Keep less data and fewer waiting calls. A C6 or S3 also has room for larger pools: for profile A, add ${LARGER_POOLS} to manifest.json. The board printed:\n  ${last}`,
+			`the program does not fit its chip, whose memory ran out within ${seconds} s. Keep less data and fewer waiting calls. A C6 or S3 also has room for larger pools: for profile A, add ${largerPools(creation)} to manifest.json. The board printed:\n  ${last}`,
 		);
 	const what = isTimedOut ? "hung" : "failed";
 	return new Refusal("CRASHED", `the program ${what} within ${seconds} s. Correct it. The board printed:\n  ${last}`);
@@ -165,7 +170,7 @@ export function measureMemory(path: string, options: MemoryOptions): Promise<Mem
 		const flash = join(folder, "flash");
 		writeFlash(flash, journalOf(profile, journal?.hasKey ?? true));
 		const { isTimedOut, output } = await outputOf(elf, flash, options);
-		if (!/^chip: end/m.test(output)) throw failureOf(output.replace(STACK_REPORTS, ""), isTimedOut);
+		if (!/^chip: end/m.test(output)) throw failureOf(output.replace(STACK_REPORTS, ""), isTimedOut, creation);
 		return { ...memoryOf(output, minutes), ...judgeStack(output, creation, target?.chip), output };
 	});
 }
