@@ -117,15 +117,15 @@ const fanRuns = atMost(20_000, (boards) => boards.high(4).length === 0 && boards
 const OUTPUTS: readonly Case[] = [
 	[
 		"doses through a plain pin, once and for half a minute",
-		`const job = cluster.lead("dose"), pump = BUG ? new Digital(4, Digital.Output) : job.output(4);
+		`const job = cluster.lead("dose"), pump = BUG ? new Digital(4, Digital.Output) : job.output(4); job.output(5);
 		sleep(70_000).then(() => (pump.write(1), sleep(30_000))).then(() => pump.write(0));`,
 		/the rule does not hold.*its program hangs while pin 4 is 1.*isHanging/s,
 		{ extraMs: 150_000, rule: atMost(36_000, goal) },
 	],
 	[
-		"switches a plain pin by its job's token",
+		"switches a plain pin by the token of a job that has an output",
 		`const write = (level) => BUG && Digital.write(4, level); write(0);
-		const job = cluster.lead("pump"); Timer.repeat(() => write(job.token ? 1 : 0), 10); if (!BUG) job.output(4).write(1);`,
+		const job = cluster.lead("pump"); Timer.repeat(() => write(job.token ? 1 : 0), 10); job.output(BUG ? 5 : 4).write(!BUG);`,
 		/the rule does not hold.*boards\.high\(4\).*its program hangs/s,
 		{
 			boards: 3,

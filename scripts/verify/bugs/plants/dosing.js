@@ -9,6 +9,8 @@ const cluster = new Cluster();
 const job = cluster.lead("dosing");
 const isPlain = mistake.is("drives the pump through a plain pin");
 const pump = isPlain ? new Digital({ pin: 4, mode: Digital.Output }) : job.output(4);
+// A job without any output would restart a board that hangs, which switches a plain pin off in time too.
+if (isPlain) job.output(5);
 const stored = (key) => Number(cluster.get(key) ?? 0);
 let [pulses, wasClosed, isBusy] = [0, false, false];
 let settling;
