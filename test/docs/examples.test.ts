@@ -167,6 +167,17 @@ describe("the examples in docstrings", () => {
 		await runTest(`${collected.replace("seeds: 20", "seeds: 1")} for (const test of tests) await test();`);
 	});
 
+	it("shut the door of docs/application.md when its board is cut off", async () => {
+		const program = write(`${ON_A_BOARD} ${blocksOf("docs/application.md", /cluster\.output\(6/)}`);
+		const boards = await Boards.start({ program, boards: 3, strict: true });
+		const [door, other] = boards.all;
+		await boards.wait(other.cluster.put("door", "open"));
+		await boards.until(() => door.pin(6) === 1);
+		assert.ok(!(await boards.pass(() => door.pin(6) === 0, 30_000)));
+		boards.split(door);
+		await boards.until(() => door.pin(6) === 0, 11_000);
+	});
+
 	it("talk to the simulated devices of docs/testing.md", async () => {
 		const program = join(folder, "wired.js");
 		writeFileSync(join(folder, "wired.devices.js"), blocksOf("docs/testing.md", /attachI2C/)[0]);
@@ -174,6 +185,16 @@ describe("the examples in docstrings", () => {
 		const boards = await Boards.start({ program, boards: 1, strict: true });
 		boards.all[0].setAnalog(1, 2.1);
 		await boards.until(() => boards.all[0].lines.includes("echo 21,0"));
+		// What the test attaches comes first, also at a later boot.
+		const wired = await Boards.start({
+			program,
+			boards: 1,
+			wire: (one) => one.attachI2C(0x48, { read: () => [7, 7] }),
+		});
+		await wired.until(() => wired.all[0].lines.includes("echo 7,7"), 10_000);
+		wired.all[0].attachSerial(1, { write: () => wired.all[0].sendSerial(1, [9]) });
+		wired.all[0].powerOn();
+		await wired.until(() => wired.all[0].lines.includes("echo 9"), 10_000);
 	});
 
 	it("are good files of entities, those of docs/page.md and docs/recipes.md", () => {
