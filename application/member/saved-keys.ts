@@ -60,7 +60,7 @@ export class SavedKeys {
 	/** True if one of the keys has a lease. */
 	hasLeases = false;
 	private readonly host: Host;
-	private readonly range: Range;
+	private readonly selection: Range | Uint8Array[];
 	/** The store's revision at the last check for changed keys. */
 	private lookedAt = -1;
 	/** The highest modification revision among the keys kept for the next boot, at the last check for changes. */
@@ -76,9 +76,10 @@ export class SavedKeys {
 	/** When the rate limit allows a full burst of saves again. Each save adds PAUSE_MS to this time. */
 	private paidMs = 0;
 
-	constructor(host: Host, prefix: Uint8Array) {
+	/** @param selection a prefix, or a list of whole keys */
+	constructor(host: Host, selection: Uint8Array | Uint8Array[]) {
 		this.host = host;
-		this.range = rangeOf(prefix);
+		this.selection = Array.isArray(selection) ? selection : rangeOf(selection);
 	}
 
 	/** @returns the node's store, once it has all that an earlier boot has saved. The first call starts that replay */
@@ -120,24 +121,34 @@ export class SavedKeys {
 		if (this.host.node?.member?.machine.revision === this.lookedAt) return false;
 		const store = this.committed();
 		if (store === null) return false;
-		const { keys, view } = store;
-		const { checksum, latest, lookedAt } = this;
+		const { checksum, latest, lookedAt, selection } = this;
 		this.lookedAt = store.revision;
-		if (isUnchangedIn(store, this.range.bytes, lookedAt)) return false;
+		if (this.isUnchanged(store, lookedAt)) return false;
 		this.checksum = this.latest = 0;
 		this.hasLeases = false;
-		for (view.seek(this.range, 0, NO_LEASE); view.next();) {
-			const { lease, modRevision, pairLength, pairOffset } = view.found;
-			// A boot hides a value with a lease, so to gain or lose the lease is a change too.
-			this.checksum = crc32c((this.checksum ^ Math.sign(lease)) >>> 0, keys.bytes, pairOffset, pairLength);
-			this.latest = Math.max(this.latest, modRevision);
-			this.hasLeases ||= lease !== 0;
-		}
+		if (Array.isArray(selection)) {
+			for (const key of selection) if (store.view.get(key, 0, key.length, 0)) this.addFound(store);
+		} else for (store.view.seek(selection, 0, NO_LEASE); store.view.next();) this.addFound(store);
 		if (this.checksum === checksum) return this.latest !== latest;
 		this.hasChanged = lookedAt >= 0;
 		this.unsavedIndex = store.appliedIndex;
 		if (this.saveMs === Infinity) this.saveMs = this.nextSaveMs(nowMs);
 		return true;
+	}
+
+	private isUnchanged(store: Store, since: number): boolean {
+		const { selection } = this;
+		if (!Array.isArray(selection)) return isUnchangedIn(store, selection.bytes, since);
+		for (let at = 0; at < selection.length; at++) if (!isUnchangedIn(store, selection[at], since)) return false;
+		return true;
+	}
+
+	private addFound({ keys, view }: Store): void {
+		const { lease, modRevision, pairLength, pairOffset } = view.found;
+		// A boot hides a value with a lease, so to gain or lose the lease is a change too.
+		this.checksum = crc32c((this.checksum ^ Math.sign(lease)) >>> 0, keys.bytes, pairOffset, pairLength);
+		this.latest = Math.max(this.latest, modRevision);
+		this.hasLeases ||= lease !== 0;
 	}
 
 	private nextSaveMs(nowMs: number): number {
