@@ -18,7 +18,7 @@ interface Followed {
 export class OutputFollower implements Activity {
 	private readonly runtime: Runtime;
 	private readonly output: Followed;
-	private readonly compute: () => number | boolean;
+	private readonly compute: () => unknown;
 	private readonly everyMs: number;
 	private dueMs = 0;
 	/** Keys and their values in turns. They are kept until the store changes, because reading a key allocates. */
@@ -26,7 +26,7 @@ export class OutputFollower implements Activity {
 	private changes = 0;
 	private lapsedSeconds = 0;
 
-	constructor(runtime: Runtime, output: Followed, compute: () => number | boolean, everyMs: number) {
+	constructor(runtime: Runtime, output: Followed, compute: () => unknown, everyMs: number) {
 		this.runtime = runtime;
 		this.output = output;
 		this.compute = compute;
@@ -64,7 +64,7 @@ export class OutputFollower implements Activity {
 		this.dueMs = nowMs - (nowMs % everyMs) + everyMs;
 		runtime.follower = this;
 		try {
-			const result: unknown = compute();
+			const result = compute();
 			if (typeof result === "object" && result instanceof Promise)
 				throw new TypeError(`the function that pin ${output.pin} follows must not be async; await in a timer instead`);
 			output.set(result as boolean);

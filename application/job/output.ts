@@ -65,14 +65,14 @@ export interface Output {
 	 * const pump = cluster.lead("pump").output(4);
 	 * pump.follow(() => cluster.get("pump/mode") !== "off");
 	 */
-	follow(level: () => number | boolean, everyMs?: number): void;
+	follow(level: () => number | boolean | undefined, everyMs?: number): void;
 	/**
 	 * Says whether the device on the pin should be on. The level stays until the next write, and applies whenever this board
 	 * holds the job. In a job with `onStart`, it begins off at each start, unless the job has `allowManyHoldersAfterMs`.
 	 * @throws `Error` if the output follows a function
-	 * @param level 1 or `true` for on, and 0 or `false` for off, also if the pin is active low
+	 * @param level 1 or `true` for on, and 0, `false` or `undefined` for off, also if the pin is active low
 	 */
-	write(level: number | boolean): void;
+	write(level: number | boolean | undefined): void;
 	/** True while this board holds the job, and the option `restMs` keeps the pin off. */
 	readonly isResting?: boolean;
 	/** True while the pin really is on, so that the machine should run. Compare it with a contact for run feedback. */
@@ -121,7 +121,7 @@ export class JobOutput implements Output {
 		this.offLevel = offLevel;
 	}
 
-	follow(level: () => number | boolean, everyMs = FOLLOW_MS): void {
+	follow(level: () => number | boolean | undefined, everyMs = FOLLOW_MS): void {
 		if (typeof level !== "function") throw new TypeError("follow needs a function that returns the level");
 		checkRange(everyMs, "the period of follow", 1, WEEK_MS);
 		if (everyMs >= (this.watchdogMs ?? Infinity))
@@ -130,15 +130,15 @@ export class JobOutput implements Output {
 		this.follower = runtime.begin(new OutputFollower(runtime, this, level, everyMs));
 	}
 
-	write(level: number | boolean): void {
+	write(level: number | boolean | undefined): void {
 		if (this.follower) throw new Error(`pin ${this.pin} follows a function; put the condition into that function`);
 		this.set(level);
 	}
 
-	set(level: number | boolean): void {
+	set(level: number | boolean | undefined): void {
 		// Reject strings: a program may pass a value from the store, and "0" or "off" is truthy and would switch the pin
 		// on.
-		if (typeof level !== "number" && typeof level !== "boolean")
+		if (typeof level !== "number" && typeof level !== "boolean" && level !== undefined)
 			throw new TypeError(`the level of pin ${this.pin} must be 0, 1, false or true, and not of type ${typeof level}`);
 		const { host, nowMs } = this.outputs.runtime;
 		if (nowMs >= this.fedUntilMs) {
