@@ -21,6 +21,7 @@ export const WORDS: Readonly<Record<ListedCode, Words>> = Object.freeze({
 	ITEMS_SET_ASIDE: words("has work that could not be done:", "work is left undone"),
 	WRITE_REFUSED: words("cannot store its data", "cannot store data"),
 	SHARE_TOTAL: words("has a limit that is too low, or is no number", "cannot follow its limit"),
+	BAD_SETTING: words("has a value that is not allowed:", "has a wrong setting"),
 	LOAD_EXCEEDS: words("has a load that draws too much:", "draws too much"),
 	STALE_TOTAL: words("has no recent reading of its meter", "has no recent limit"),
 	STALE_LOAD: words("has a load whose meter gives no readings", "load is not measured"),

@@ -57,6 +57,10 @@ function wordsOf(members: readonly number[], subject: string, detail: string, is
 			code: "SHARE_TOTAL",
 			message: `the budget ${subject} cannot follow its total on ${who}: ${detail} (docs/alerts.md)`,
 		},
+		BAD_SETTING: {
+			code: "BAD_SETTING",
+			message: `the setting ${subject} has a value that is not allowed on ${who}: ${detail}. Put another value, or delete the key to get its default (docs/recipes.md)`,
+		},
 		LOAD_EXCEEDS: {
 			code: "LOAD_EXCEEDS",
 			message: `the load of ${who} draws more than its amount of the budget ${subject}: ${detail}. Check the load and its meter (docs/alerts.md)`,
