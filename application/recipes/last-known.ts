@@ -85,11 +85,11 @@ class Keeper extends BackgroundRequest implements Activity, LastKnown {
 	/** The checksum of the keys when `get` answered without a copy of the store, until that copy has been compared. */
 	private answered: number | undefined = undefined;
 
-	constructor(runtime: Runtime, prefix: Uint8Array, seconds: number, options: LastKnownOptions) {
+	constructor(runtime: Runtime, selection: Uint8Array | Uint8Array[], seconds: number, options: LastKnownOptions) {
 		super(runtime);
-		this.prefix = prefix;
-		this.saved = new SavedKeys(runtime.host, prefix);
-		this.probe = keyOf(prefix, "?");
+		this.prefix = Array.isArray(selection) ? new Uint8Array(0) : selection;
+		this.saved = new SavedKeys(runtime.host, selection);
+		this.probe = keyOf(this.prefix, "?");
 		this.options = options;
 		this.currentMs = 1000 * seconds;
 		this.closings = runtime.closings;
@@ -200,6 +200,20 @@ class Keeper extends BackgroundRequest implements Activity, LastKnown {
 	}
 }
 
+/** @param selection a prefix, or a list of whole keys */
+export function keep(
+	runtime: Runtime,
+	selection: Uint8Array | Uint8Array[],
+	seconds: number,
+	options: LastKnownOptions,
+): LastKnown {
+	const keeper = new Keeper(runtime, selection, seconds, options);
+	// It must judge its answers before a job starts, so its turn comes first.
+	runtime.activities.unshift(keeper);
+	runtime.host.wake();
+	return keeper;
+}
+
 /**
  * Keeps settings readable when the board boots without a leader, for example while the router is down. It also reports
  * how old this board's copy is. After a power cut, it has each change that the board had applied a minute before. A
@@ -232,9 +246,5 @@ export function lastKnown(cluster: Cluster, prefix: Data, options: LastKnownOpti
 	checkOptions(options, { seconds: "number", onChange: "function" });
 	const { seconds = SECONDS } = options;
 	checkRange(seconds, "seconds", SECONDS_MIN, SECONDS_MAX);
-	const keeper = new Keeper(runtime, bytes, seconds, options);
-	// It must judge its answers before a job starts, so its turn comes first.
-	runtime.activities.unshift(keeper);
-	runtime.host.wake();
-	return keeper;
+	return keep(runtime, bytes, seconds, options);
 }

@@ -14,7 +14,7 @@ const END = "the example has ended";
 /** What the reference says that an example may assume. */
 const ON_A_BOARD = 'import OwnCluster from "balsa"; const cluster = new OwnCluster(); await cluster.ready();';
 /** What the guide's recipes leave to the reader. */
-const AROUND_RECIPES = `import { ageOf, fairShare } from "balsa/recipes"; import Timer from "timer";
+const AROUND_RECIPES = `import { fairShare, readings, settings } from "balsa/recipes"; import Timer from "timer";
 const say = (name) => (value) => trace(name, " ", value, "\\n");
 const [setPilot, setHeater, heater, measuredAmperes] = [say("pilot"), say("heater"), { follow: (level) => say("heating")(level()) }, () => 0];`;
 /** Sends a thermometer's reading to a modem, and prints the answer. */
@@ -85,14 +85,16 @@ describe("the examples in docstrings", () => {
 
 	it("run on a board, also the recipes of the guide that only a member can run", async () => {
 		const [share, withoutMeter, limits] = blocksOf("docs/load-management.md", /confirm\(/);
-		const [age] = blocksOf("docs/recipes.md", /ageOf\(/);
+		const house = `const [celsius, thermometer] = [4, { celsius: 4 }];
+			const entities = { "house/heat": { type: "switch", default: "on" }, "house/target": { type: "number", min: 5, max: 30, default: 20 } };
+			${blocksOf("docs/recipes.md", /settings\(|readings\(/).join("")}`;
 		const [alarms] = blocksOf("docs/alerts.md", /faultContact\(/);
 		const program = write(
-			`${ON_A_BOARD} ${AROUND_RECIPES} ${share} ${withoutMeter} onAmount(6); ${limits} ${age} ${alarms}`,
+			`${ON_A_BOARD} ${AROUND_RECIPES} ${share} ${withoutMeter} onAmount(6); ${limits} ${house} ${alarms}`,
 		);
 		const boards = await Boards.start({ program, boards: 1, strict: true });
 		const missing = () =>
-			["pilot 16", "pilot 20", "heater 6", "heating false", "1 problems"].filter(
+			["pilot 16", "pilot 20", "heater 6", "heating true", "heating false", "1 problems"].filter(
 				(line) => !boards.all[0].lines.includes(line),
 			);
 		await boards.until(() => missing().length === 0 || boards.nowMs > 30_000);
@@ -120,11 +122,11 @@ describe("the examples in docstrings", () => {
 	});
 
 	it("run to their end on a board, also the other programs of the guide", async () => {
-		const around = `import { ageOf, lastKnown, share } from "balsa/recipes";
-			const [onStart, onStop, heater, warning] = [() => {}, () => {}, { follow: (level) => level() }, { follow: (level) => level() }];`;
+		const around = `import { share } from "balsa/recipes";
+			const [onStart, onStop] = [() => {}, () => {}];`;
 		copyFileSync(join(ROOT, "examples/pump/entities.json"), join(folder, "entities.json"));
 		const blocks = ["alerts", "application", "debugging", "page"].flatMap((name) => blocksOf(`docs/${name}.md`));
-		blocks.push(...blocksOf("docs/recipes.md", /lastKnown\(|outputRecord\(/));
+		blocks.push(...blocksOf("docs/recipes.md", /outputRecord\(/));
 		blocks.push(...blocksOf("docs/load-management.md", /share\(/));
 		for (const code of blocks) {
 			const start = code.includes("new Cluster(") ? 'import Cluster from "balsa";' : ON_A_BOARD;
