@@ -90,7 +90,7 @@ describe("the examples in docstrings", () => {
 			${blocksOf("docs/recipes.md", /settings\(|readings\(/).join("")}`;
 		const [alarms] = blocksOf("docs/alerts.md", /faultContact\(/);
 		const program = write(
-			`${ON_A_BOARD} ${AROUND_RECIPES} ${share} ${withoutMeter} onAmount(6); ${limits} ${house} ${alarms}`,
+			`${ON_A_BOARD} ${AROUND_RECIPES} ${share} ${withoutMeter} onAmount(6); ${limits} { ${house} } ${alarms}`,
 		);
 		const boards = await Boards.start({ program, boards: 1, strict: true });
 		const missing = () =>
