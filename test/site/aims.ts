@@ -1,6 +1,6 @@
 /** Sites that aim many faults at one feature, for the tests and for `npm run check -- site --aim`. */
 import { Dice } from "./dice.ts";
-import { drawChargers, drawPlan, type FaultName, type Plan } from "./plan.ts";
+import { drawChargers, drawHouse, drawPlan, type FaultName, type Plan } from "./plan.ts";
 import type { Night } from "./timetable.ts";
 
 const HARD_FAULTS: readonly FaultName[] = ["hang", "blackout", "takeover", "ordinary", "ordinary", "ordinary"];
@@ -59,6 +59,7 @@ export const AIMS = {
 			hasRecords: dice.chance(500),
 		};
 	}),
+	house: aim((dice) => ({ house: drawHouse(dice), hasContact: true, isRestless: false })),
 	fuse: aim((dice) => {
 		const causes = dice.pick([], ["stubborn car", "dead meter"]);
 		return { causes: [...causes], chargers: drawChargers(dice, 3, causes) };

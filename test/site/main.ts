@@ -5,7 +5,7 @@ import { npmCommand } from "../../host/terminal/npm-command.ts";
 import { duration } from "../../host/testing/faults/duration.ts";
 import { checkOut } from "../release/builds.ts";
 import { AIMS } from "./aims.ts";
-import { drawLife } from "./plan.ts";
+import { drawLife, drawSweep } from "./plan.ts";
 import { seedsFrom, sweep } from "./sweep.ts";
 
 const { aim, commit, jobs, log, machines, mixed, nights, seed, seeds } = npmCommand(
@@ -36,7 +36,7 @@ function isTaken(each: number): boolean {
 	return Boolean((!nights || night) && (!mixed || old) && (!machines || boiler || mixer));
 }
 
-const { failures, procedures, sum } = await sweep(aim ? AIMS[aim] : drawLife, seedsFrom(seed, seeds, isTaken), {
+const { failures, procedures, sum } = await sweep(aim ? AIMS[aim] : drawSweep, seedsFrom(seed, seeds, isTaken), {
 	isLoud: log === true,
 	jobs,
 	sources: commit && checkOut(commit),

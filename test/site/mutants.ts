@@ -299,6 +299,32 @@ const EACH_READ_IS_EARLY = { in: "Runtime.noteRead", find: "!this.side.isReady",
 const ERROR_GOES_ON = { in: "Supervisor.goesOn", find: "runtime.isWindingDown", replace: "true" };
 const MIXER: Partial<Plan> = { mixer: { namesCauses: true }, faults: ["lockouts"] };
 
+/** Mistakes of the recipes `readings` and `settings`, each with its place in HOUSE_PROMISES, and a seed of `--aim house`. */
+export const HOUSE_MUTANTS: readonly { name: string; at: number; seed: number; edit: Edit }[] = [
+	{
+		name: "a reading's age counts from its write",
+		at: 0,
+		seed: 1,
+		edit: {
+			in: "SharedReadings.readingOf(entry)",
+			find: "this.ages.reachesMs(anchor, leastOf(offsetMs) + this.maxAgeMs)",
+			replace: "this.ages.reachesMs(entry.modRevision, this.maxAgeMs)",
+		},
+	},
+	{
+		name: "a reading is written too seldom",
+		at: 1,
+		seed: 1,
+		edit: { in: "SharedReadings.constructor", find: "PAUSE_SHARE * maxAgeMs", replace: "0.4 * maxAgeMs" },
+	},
+	{
+		name: "a setting that does not fit is given to the program",
+		at: 2,
+		seed: 4,
+		edit: { in: "Values.read", find: "expected === undefined", replace: "true" },
+	},
+];
+
 /** Mistakes that need a boiler or a mixer, each with the promise that it breaks, and the site that shows it. */
 export const MACHINE_MUTANTS: readonly {
 	readonly name: string;

@@ -3,6 +3,7 @@ import type { Age } from "../old-flash.ts";
 import { type Habits, WRITES } from "./boiler.ts";
 import { Dice } from "./dice.ts";
 import { EPISODES } from "./episodes.ts";
+import type { HousePlan } from "./house.ts";
 import { drawNight, type Night } from "./timetable.ts";
 
 /** The troubles that a program survives only with an option. A site whose program lacks that option avoids the trouble. */
@@ -190,6 +191,7 @@ export function drawPlan(seed: number) {
 		boiler: undefined as Habits | undefined,
 		/** A machine that latches a fault. Its program names the causes, or keeps them apart without them. */
 		mixer: undefined as { readonly namesCauses: boolean } | undefined,
+		house: undefined as HousePlan | undefined,
 		remindMinutes: causes.includes("dropped post") ? 4 : undefined,
 		/** The board that uses a second access point, and the channel of that. */
 		mesh: undefined as { readonly board: number; readonly channel: number } | undefined,
@@ -318,4 +320,14 @@ export function drawLife(seed: number): Plan {
 	const life = { ...(hasOperator ? withOperator(dice, plan) : plan), age };
 	if (dice.chance(300) && !plan.isRestless) return withDefects(dice, life);
 	return withMachine(new Dice(seed, "machine"), life);
+}
+
+export function drawHouse(dice: Dice): HousePlan {
+	return { maxAgeMs: dice.pick(30_000, 30_000, 90_000), mistyped: dice.pick("heat", "target", "fan") };
+}
+
+/** Gives a house to some sites of the sweep. Tests that name a seed use `drawLife`, so that their sites stay as they are. */
+export function drawSweep(seed: number): Plan {
+	const [plan, dice] = [drawLife(seed), new Dice(seed, "house")];
+	return { ...plan, house: dice.maybe(plan.night ? 0 : 300, drawHouse(dice)) };
 }

@@ -7,6 +7,7 @@ import { TRUE_EVENTS } from "./events.ts";
 import { countUnproven, FITNESS_PROMISES, takeoverMsOf } from "./fitness.ts";
 import { FALLING_MS } from "./garage.ts";
 import { HEATING_PROMISES, NEVER_OVERHEATS, PURGE_COMES_FIRST } from "./heating.ts";
+import { HOUSE_PROMISES } from "./house-promises.ts";
 import type { SitePromise } from "./judge.ts";
 import { LOCKOUT_PROMISES } from "./lockouts.ts";
 import { OWNERS_PROMISES, PATIENCE_MS, STANDING_IS_TOLD, TRUE_POSTS } from "./owner.ts";
@@ -166,18 +167,20 @@ const PAGE_WORKS: SitePromise = {
 
 const BOUNDS: SitePromise = {
 	sentence:
-		"When nothing happens, the site writes at most ten times for each board, and then once in 10 s. A board keeps a key for each job and two more, a dose three, an alarm of the site, a record, a further control, the total of a further phase or the mark of a written total one, the list of events four, many posts up to five, and the rest six. A dose is given once for each of its tries, and without countOutages once more for each outage. After a restore or a recovery, the count of an earlier dose may begin again.",
+		"When nothing happens, the site writes at most ten times for each board, and then once in 10 s. A board keeps a key for each job and each reading and two more, a dose three, an alarm of the site, a record, a further control, the total of a further phase or the mark of a written total one, the list of events four, many posts up to five, and the rest six. A dose is given once for each of its tries, and without countOutages once more for each outage. After a restore or a recovery, the count of an earlier dose may begin again.",
 	check(world, _, judge) {
 		const { garage, health, idleWrites, keys, nowMs, orders, phone, plan, workMs } = world;
 		if (idleWrites > 10 * plan.boards + (plan.boards * (nowMs - workMs)) / (10 * SECOND))
 			judge.fail(`the boards have written ${idleWrites} times without a reason`);
-		const jobs = [plan.pump, plan.sump, plan.hasHeaters, garage, plan.boiler, plan.mixer].filter(Boolean).length;
+		const jobs = [plan.pump, plan.sump, plan.hasHeaters, garage, plan.boiler, plan.mixer, plan.house].filter(
+			Boolean,
+		).length;
 		const undone = orders.filter((order) => !order.doneMs || mayBeSetAside(world, order)).length;
 		const alarms = plan.alarms?.site ? Math.min(plan.alarms.rooms, 16) : 0;
 		const records = plan.hasRecords ? (plan.sump ? 2 : 1) : 0;
 		// A shard of the ledger has room for at least five lines.
 		const shards = Math.min(5, Math.floor(phone.messages.length / 5));
-		const controls = Number(plan.hasButton) + Number(Boolean(plan.night));
+		const controls = Number(plan.hasButton) + Number(Boolean(plan.night)) + (plan.house ? 3 : 0);
 		const totals = plan.chargers?.meter ? 2 * plan.chargers.phases.length - 1 : 0;
 		const singles = alarms + records + Number(Boolean(plan.boiler)) + controls + totals + shards;
 		if (keys > plan.boards * (jobs + 2) + 3 * undone + singles + (plan.events ? 4 : 0) + 6)
@@ -227,4 +230,5 @@ export const PROMISES = [
 	NEVER_OVERHEATS,
 	PURGE_COMES_FIRST,
 	NO_NEEDLESS_RESTART,
+	...HOUSE_PROMISES,
 ];

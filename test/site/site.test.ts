@@ -3,11 +3,20 @@ import assert from "node:assert/strict";
 import { SIMULATED_BOARDS } from "../../scripts/verify/source-hash.ts";
 import { trySeeds } from "../cases.ts";
 import { AIMS, machineSite, scriptedNight } from "./aims.ts";
-import { EPISODE_MUTANTS, MACHINE_MUTANTS, MUTANTS, NIGHT_MUTANTS, OPERATED_MUTANTS } from "./mutants.ts";
+import { HOUSE_PROMISES } from "./house-promises.ts";
+import {
+	EPISODE_MUTANTS,
+	HOUSE_MUTANTS,
+	MACHINE_MUTANTS,
+	MUTANTS,
+	NIGHT_MUTANTS,
+	OPERATED_MUTANTS,
+} from "./mutants.ts";
 import { BUSY_PATIENCE_MS, FLOOD_POSTS, PATIENCE_MS } from "./owner.ts";
 import { drawLife, drawPlan, type Plan } from "./plan.ts";
 import { PlantedFirmware } from "./planted.ts";
 import { remove } from "./procedures.ts";
+import { PROMISES } from "./promises.ts";
 import { type RunOptions, runSite } from "./run.ts";
 import type { Spell } from "./spells.ts";
 
@@ -34,6 +43,10 @@ describe("the promises of a site", () => {
 		...NIGHT_MUTANTS.map((one) => ({ ...one, where: "in a night", plan: scriptedNight(one.night, one.site) })),
 		...EPISODE_MUTANTS.map((one) => ({ ...one, where: "in a site of the sweep", plan: drawLife(one.seed) })),
 		...MACHINE_MUTANTS.map((one) => ({ ...one, where: "at a machine", plan: machineSite(one.site) })),
+		...HOUSE_MUTANTS.map((one) => {
+			const promise = PROMISES.indexOf(HOUSE_PROMISES[one.at]) + 1;
+			return { ...one, promise, where: "in a house", plan: AIMS.house(one.seed) };
+		}),
 	];
 	let firmware: PlantedFirmware;
 
@@ -153,6 +166,7 @@ describe("the simulator of whole sites", () => {
 		["sick", "writes", 20],
 		["failing", "starts", 1],
 		["cold-room", "knownAges", 0],
+		["house", "starts", 0],
 		["fuse", "amperes", 0],
 		["mixed-fuse", "amperes", 0],
 	] as const)

@@ -62,6 +62,10 @@ export function truthOf(world: World, { network }: Boards): Map<string, boolean>
 	if (plan.dividesBySetting)
 		for (const { id } of health.reachable) if (health.crashed.has(id)) truth.set(`PROGRAM_LEFT_OUT ${id}`, true);
 	for (const { id, isOn } of network.members) if (!isOn || health.isWhole) truth.set(`NO_ANSWER ${id}`, !isOn);
+	// The last release has no name for this problem.
+	const isMistyped = plan.old ? undefined : world.house?.isMistyped;
+	if (isMistyped || (isMistyped === false && health.isWhole))
+		for (const { id } of health.working) if (!health.unstarted.has(id)) truth.set(`BAD_SETTING ${id}`, isMistyped);
 	for (const id of health.worn) truth.set(`FLASH_WORN ${id}`, true);
 	return truth;
 }
@@ -116,6 +120,7 @@ export function isAllWell(world: World, boards: Boards): boolean {
 		health.members.every(({ id }) => world.mixer.isFit(id)) &&
 		!health.members.some(({ id }) => mayListRestarts(world, id, 1)) &&
 		!plan.isRestless &&
+		(world.house === undefined || world.house.isMistyped === false) &&
 		health.worn.size === 0 &&
 		plan.freeKeys === undefined &&
 		boards.network.hasInternet &&

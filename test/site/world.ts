@@ -12,6 +12,7 @@ import { Dice } from "./dice.ts";
 import { FUSE_AMPERES, Garage } from "./garage.ts";
 import { Health } from "./health.ts";
 import { HourMeter } from "./hours.ts";
+import { House } from "./house.ts";
 import type { Images } from "./images.ts";
 import { Mixer } from "./mixer.ts";
 import { type Message, Phone, subjectOf } from "./phone.ts";
@@ -88,6 +89,7 @@ export class World {
 	readonly hours = { pump: new HourMeter(), sump: new HourMeter() };
 	readonly phone: Phone;
 	readonly garage: Garage | undefined;
+	readonly house: House | undefined;
 	readonly sensors: readonly Sensor[];
 	readonly orders: Order[] = [];
 	/** By id: the setting that a board's program shows on its display. */
@@ -145,6 +147,7 @@ export class World {
 		this.#events = new Dice(plan.seed, "events");
 		this.phone = new Phone(plan, this.dice);
 		this.garage = plan.chargers && new Garage(plan.chargers);
+		this.house = plan.house && new House(plan.house, plan.seed);
 		this.sensors = sensorsOf(plan);
 		this.#taps = new Dice(plan.seed, "taps");
 		this.phone.onMessage = (message, isAnswered) => {
@@ -224,6 +227,7 @@ export class World {
 		this.phone.loseLedger(copiedMs - RECORDING_MS);
 		for (const sensor of this.sensors) sensor.loseData();
 		this.readings.finished = [];
+		this.house?.loseData();
 		for (const meter of Object.values(this.hours)) meter.loseAll();
 		for (const order of this.orders) {
 			if (order.isAccepted && copiedMs < (order.doneMs ?? Infinity) + RECORDING_MS) order.mayBeRestored = true;
@@ -312,6 +316,7 @@ export class World {
 		}
 		if (every(40) && plan.hasPage) yield this.#set(dice.pick(0, 9, dice.below(10)) || Number(this.isOperated));
 		if (every(plan.isRestless ? 3 : 15) && garage) yield garage.change(dice);
+		if (this.house) yield* this.house.happenings(plan.boards, every);
 		if (every(20) && plan.queue && orders.length < ORDERS_MAX) {
 			orders.push({ board: dice.between(1, plan.boards), jams: dice.chance(150), doses: 0, losses: 0 });
 			yield `dose ${orders.length - 1} is ordered`;
