@@ -41,6 +41,10 @@ it("leaves wet soil alone, follows its setting, and cools when the thermometer i
 	await boards.until(() => fan(boards) === 0.5);
 	await boards.wait(boards.all[0].cluster.put("greenhouse/celsius", "35"));
 	await boards.until(() => fan(boards) === 0, 2000);
+	await boards.wait(boards.all[0].cluster.put("greenhouse/celsius", "350"));
+	await boards.until(() => fan(boards) === 1, 2000);
+	await boards.wait(boards.all[0].cluster.put("greenhouse/celsius", "35"));
+	await boards.until(() => fan(boards) === 0, 2000);
 	assert.equal(boards.high(VALVE).length, 0);
 	for (const board of boards.all) board.attachI2C(0x48, null);
 	await boards.until(() => fan(boards) === 1, 7000);

@@ -1,6 +1,6 @@
 // The boards run a greenhouse: the fan follows the temperature, and dry soil gets water in the morning.
 import Cluster from "balsa";
-import { alarm, delay, type LocalTime, timeOfDay } from "balsa/recipes";
+import { alarm, delay, type LocalTime, settings, timeOfDay } from "balsa/recipes";
 import Timer from "timer";
 
 /** London, with its summer time. */
@@ -25,6 +25,7 @@ export default function main(): void {
 	const fan = new PWM({ pin: 5, hz: 25_000, resolution: 8 });
 	const cluster = new Cluster();
 	const clock = timeOfDay(cluster, { zone: ZONE });
+	const set = settings(cluster, { "greenhouse/celsius": { type: "number", min: 5, max: 40, default: 25 } });
 	const cooling = cluster.lead("greenhouse", { onStart: cool, onStop: cool });
 	const watering = cluster.lead("watering");
 	const isBlind = delay(cluster, { onMs: 5000 });
@@ -32,13 +33,13 @@ export default function main(): void {
 	const isDry = delay(cluster, { onMs: 10_000, offMs: 60_000 });
 	let fanShare = 0;
 
-	/** @returns 0 at the temperature of the key greenhouse/celsius, 1 at ten degrees above it, and NaN without a reading */
+	/** @returns 0 at the set temperature, 1 at ten degrees above it or with a wrong setting, and NaN without a reading */
 	function readShare(): number {
 		try {
 			// A TMP102 has the temperature in register 0, in steps of 1/256 degree.
 			const celsius = ((thermometer.readUint16(0, true) << 16) >> 16) / 256;
-			const wanted = Number(cluster.get("greenhouse/celsius") ?? 25);
-			return Math.max(0, Math.min((celsius - (Number.isNaN(wanted) ? 25 : wanted)) / 10, 1));
+			const wanted = set.get("greenhouse/celsius");
+			return wanted === undefined ? 1 : Math.max(0, Math.min((celsius - wanted) / 10, 1));
 		} catch {
 			return Number.NaN;
 		}

@@ -3,7 +3,7 @@ import Digital from "embedded:io/digital";
 import Cluster from "balsa";
 import { sendAlerts } from "balsa/alerts";
 import { servePage } from "balsa/page";
-import { alarm, delay, keepEvents, lastKnown, outputRecord, timeOfDay } from "balsa/recipes";
+import { alarm, delay, keepEvents, outputRecord, settings, timeOfDay } from "balsa/recipes";
 import entities from "entities";
 import Timer from "timer";
 
@@ -27,8 +27,7 @@ export default function main() {
 	if (!BOARDS_WITH_PUMP.includes(cluster.id)) return;
 	const float = new Digital({ pin: 1, mode: Digital.InputPullUp });
 	const record = outputRecord(cluster, "sump/record");
-	// Unlike `cluster.get`, it knows the owner's switch also after a boot without a majority.
-	const settings = lastKnown(cluster, "sump/mode");
+	const set = settings(cluster, entities);
 	const me = String(cluster.id);
 	const myPump = entities.boards[me];
 	const myFloat = `${myPump}'s float`;
@@ -71,7 +70,7 @@ export default function main() {
 		}
 
 		// The pumps take turns by `close`. A fault at the job would also stop the last pump.
-		const isWanted = isWet && settings.get("sump/mode") !== "off";
+		const isWanted = isWet && set.get("sump/mode");
 		const mayAsk = hasWaited(isWanted) || last !== me;
 		if (job && (!isWanted || hasFailed)) {
 			job.close();

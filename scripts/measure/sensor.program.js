@@ -1,4 +1,4 @@
-// The shortest waking: examples/sensor without the lease of its reading, which sensors that wake together compete for.
+// The shortest waking: examples/sensor without its analog input.
 import Cluster from "balsa";
 
 const PERIOD_MS = 60_000;
