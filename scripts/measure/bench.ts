@@ -19,6 +19,7 @@ import { startBoards, startProcesses } from "./cluster/balsa-subjects.ts";
 import { compareClusters } from "./cluster/compare.ts";
 import { startEtcd } from "./cluster/etcd-subject.ts";
 import { buildProgram, measureSuite, SUITES } from "./program/measure.ts";
+import { measureReadingsWear } from "./readings-wear.ts";
 
 const BOARD_TIMEOUT_MS = 600_000;
 
@@ -62,6 +63,11 @@ async function printClusters(members: number, rounds: number): Promise<void> {
 	await compareClusters([startBoards], plan, console.log);
 }
 
+async function printWear(): Promise<void> {
+	for (const load of WEAR_LOADS) console.log(measureWear(load));
+	for await (const line of measureReadingsWear()) console.log(line);
+}
+
 type Choice = "bounds" | "cluster" | "program" | "wear";
 
 const command = npmCommand(
@@ -80,7 +86,7 @@ const command = npmCommand(
 const options = command.parse().opts<Partial<Record<Choice, true>> & { members: number; rounds: number }>();
 
 if (options.cluster) await printClusters(options.members, options.rounds);
-else if (options.wear) for (const load of WEAR_LOADS) console.log(measureWear(load));
+else if (options.wear) await printWear();
 else if (options.bounds) await printBounds(countingProcessor());
 else if (!options.program) await printEntries(countingProcessor());
 else if (countingProcessor() !== RISCV) command.error("error: this benchmark needs the tools for RV32IMC");
