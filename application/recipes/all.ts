@@ -15,7 +15,7 @@ export { type LastKnown, type LastKnownOptions, lastKnown } from "./last-known.t
 export { type PulseCounter, pulseCounter } from "./pulse-counter.ts";
 export { Queue, type QueueOptions, type WorkOptions } from "./queue.ts";
 export { type Reading, type Readings, readings } from "./readings.ts";
-export { type Settings, settings } from "./settings.ts";
+export { type Settings, settings } from "./settings/settings.ts";
 export { type Share, type ShareOptions, share } from "./share.ts";
 export { type TimeOfDay, type TimeOfDayOptions, timeOfDay } from "./time-of-day.ts";
 export { add, update } from "./values.ts";

@@ -1,12 +1,12 @@
 /** The values of the controls of an entities file, in their types. It is `lastKnown` for exactly their keys. */
-import type { Finding } from "../../core/wire/problems.ts";
-import { Cluster } from "../cluster.ts";
-import { SECONDS_MAX } from "../job/lease.ts";
-import { completed, type Entity, expectedInstead } from "../page/entity.ts";
-import { keyFrom } from "../runtime/data.ts";
-import { plus } from "../runtime/findings.ts";
-import type { Activity, Runtime } from "../runtime/runtime.ts";
-import { keep, type LastKnown } from "./last-known.ts";
+import type { Finding } from "../../../core/wire/problems.ts";
+import { Cluster } from "../../cluster.ts";
+import { SECONDS_MAX } from "../../job/lease.ts";
+import { keyFrom } from "../../runtime/data.ts";
+import { plus } from "../../runtime/findings.ts";
+import type { Activity, Runtime } from "../../runtime/runtime.ts";
+import { keep, type LastKnown } from "../last-known.ts";
+import { completed, type Entity, expectedInstead } from "./entity.ts";
 
 type Value = boolean | number | string;
 /** The content of an entities file. */
