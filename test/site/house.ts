@@ -1,15 +1,13 @@
-/** A house with a thermometer on each board and three settings: its world, and its program with `readings` and `settings`. */
+/** A house with a thermometer on each board and three settings. housekeeping.ts has its program. */
 import type { Reading } from "../../application/recipes/all.ts";
 import { Dice } from "./dice.ts";
-import type { Kit } from "./program.ts";
-import type { World } from "./world.ts";
 
-const ENTITIES = {
+export const ENTITIES = {
 	heat: { type: "switch", on: "auto", default: "auto" },
 	target: { type: "number", min: -5, max: 30, default: 20 },
 	fan: { type: "select", options: ["low", "high"], default: "low" },
 } as const;
-const KEYS = ["heat", "target", "fan"] as const;
+export const KEYS = ["heat", "target", "fan"] as const;
 type Key = (typeof KEYS)[number];
 /** What a key holds, and what the owner means by that. */
 type Choice = readonly [text: string | undefined, meaning: unknown];
@@ -66,7 +64,7 @@ interface Wish {
 }
 
 /** What the program of one board has done in its present boot. */
-interface Room {
+export interface Room {
 	/** A reading is the time of its `set`, so its value tells its true age. */
 	readonly sets: { readonly atMs: number; readonly value: number | undefined }[];
 	/** It is 0 on a blank board. */
@@ -131,55 +129,4 @@ export class House {
 		const any = Array.from({ length: dice.below(40) }, character);
 		return dice.pick(dice.pick(...TYPOS), any.toSpliced(dice.below(any.length + 1), 0, "?").join(""));
 	}
-}
-
-/** Stands for `balsa put`, which can store any text. */
-function enterWish({ cluster }: Kit, world: World, house: House): void {
-	const { wish } = house;
-	if (wish.confirmedMs < Infinity || world.nowMs < house.retryMs) return;
-	const { losses } = world;
-	const texts = KEYS.map((key, at) => [key, wish.choices[at][0]] as const);
-	const put = Object.fromEntries(texts.flatMap(([key, text]) => (text === undefined ? [] : [[key, text]])));
-	// By then the last try has ended, and cannot overtake a later wish.
-	house.retryMs = world.nowMs + 20_000;
-	world.noteAttempt();
-	cluster.transaction({ put, delete: KEYS.filter((key) => !(key in put)) }).then(
-		() => {
-			if (world.losses > losses || world.isOperated) return;
-			wish.confirmedMs = world.nowMs;
-			world.note("the house's settings are stored");
-		},
-		() => {},
-	);
-}
-
-/** The feature of program.ts. The last release has neither recipe. */
-export function housekeeping(kit: Kit, world: World, id: number): (() => void) | undefined {
-	const { health, house } = world;
-	house?.rooms.delete(id);
-	if (!house || !kit.settings) return undefined;
-	const set = kit.settings(kit.cluster, ENTITIES);
-	const celsius = kit.readings(kit.cluster, "celsius", { maxAgeMs: house.plan.maxAgeMs });
-	const room: Room = {
-		sets: [{ atMs: world.nowMs, value: undefined }],
-		ownId: id,
-		tickMs: -Infinity,
-		fresh: [],
-		settings: [],
-	};
-	house.rooms.set(id, room);
-	return () => {
-		const { nowMs } = world;
-		const defect = house.defects.get(id);
-		if (world.isLively) house.quietMs = nowMs + 60_000;
-		if (nowMs < house.quietMs && defect !== "silent") {
-			const value = defect === "broken" ? undefined : nowMs;
-			celsius.set(value);
-			room.sets.push({ atMs: nowMs, value });
-			world.noteWork();
-		}
-		room.ownId = kit.cluster.id;
-		Object.assign(room, { tickMs: nowMs, fresh: celsius.fresh(), settings: KEYS.map((key) => set.get(key)) });
-		if (health.working.find((board) => house.rooms.has(board.id))?.id === id) enterWish(kit, world, house);
-	};
 }

@@ -5,7 +5,7 @@ import type { Cluster } from "../../application/cluster.ts";
 import type * as Recipes from "../../application/recipes/all.ts";
 import { FUSE_AMPERES, type Garage } from "./garage.ts";
 import { plantedError } from "./health.ts";
-import { housekeeping } from "./house.ts";
+import { housekeeping } from "./housekeeping.ts";
 import { LEAK, TOO_HOT } from "./mixer.ts";
 import { ALARM_TEXT } from "./sensor.ts";
 import { log, thermostat } from "./thermostat.ts";
