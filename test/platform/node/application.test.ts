@@ -195,6 +195,22 @@ describe("an application on Node.js", () => {
 		assert.deepEqual(own.workProblems[1], { code: "JOB_FAILS", name: "well", text: "Error: dry" });
 	});
 
+	it("has settings and readings, and tells `balsa status` of a setting that does not fit", async () => {
+		await statusWith(
+			/^BAD_SETTING: the setting target .* on member 1: it must be a number from 5 to 30\./m,
+			`import { readings, settings } from "balsa/recipes";
+			const cluster = new Cluster();
+			const set = settings(cluster, { target: { type: "number", min: 5, max: 30, default: 20 } });
+			const house = readings(cluster, "celsius", { maxAgeMs: 30_000 });
+			cluster.ready().then(() => {
+				house.set(set.get("target") + 11);
+				cluster.watch("balsa/readings/", (_, text) => {
+					if (text.startsWith("31 ")) cluster.put("target", String(house.fresh()[0].value));
+				});
+			});`,
+		);
+	});
+
 	it("tells `balsa status` of an alarm, in text that cannot steer a terminal", async () => {
 		await statusWith(
 			/^ALARM: cellar: 41 °C \\x1b\[2J \(raised on member 1\)$/m,
