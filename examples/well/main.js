@@ -3,7 +3,7 @@ import Digital from "embedded:io/digital";
 import Cluster from "balsa";
 import { sendAlerts } from "balsa/alerts";
 import { servePage } from "balsa/page";
-import { alarm, delay, outputRecord } from "balsa/recipes";
+import { alarm, delay, outputRecord, settings } from "balsa/recipes";
 import entities from "entities";
 
 const OF_SITE = Object.freeze({ site: true });
@@ -12,6 +12,7 @@ export default function main() {
 	const cluster = new Cluster();
 	sendAlerts(cluster, { site: "Well", remindMinutes: 15 });
 	servePage(cluster, "well", entities);
+	const set = settings(cluster, entities);
 	// The record tells the page whether the pump runs, and counts its hours.
 	const record = outputRecord(cluster, "pump/record");
 	const job = cluster.lead("pump");
@@ -32,6 +33,6 @@ export default function main() {
 		alarm(cluster, "No water", isDry ? "the well is dry, or a float's wire is broken" : undefined, OF_SITE);
 		// If only this board's wire is broken, a standby takes over.
 		job.setFault(staysDry(isDry) ? "its float shows no water" : undefined);
-		return hasWater(!isOpen) && !isDry && cluster.get("pump/mode") !== "off";
+		return hasWater(!isOpen) && !isDry && set.get("pump/mode");
 	}, 500);
 }

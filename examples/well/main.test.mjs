@@ -28,6 +28,13 @@ it("stops the pump when the owner switches it off on the page", async () => {
 	await boards.until(() => boards.high(4).length === 0, 1000);
 });
 
+it("stops the pump and tells the owner when its switch gets a wrong value", async () => {
+	const boards = await startPump();
+	await boards.wait(boards.all[2].cluster.put("pump/mode", "Off"));
+	await boards.until(() => boards.high(4).length === 0, 1000);
+	await boards.until(() => messages(boards).some((text) => text.includes("it must be one of auto, off")));
+});
+
 it("stops the pump and sends a message when the well is dry, and ignores ripples", async () => {
 	const boards = await startPump();
 	for (const board of boards.all) board.setPin(FLOAT, OPEN);
