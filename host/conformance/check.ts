@@ -38,6 +38,7 @@ export function checkStateMachine(options: StateMachineOptions): { stateBytes: n
 	const trial = trialOf(options ?? {});
 	const limitBytes = stateLimitBytes(new ImageFlash(), trial.limits);
 	checkRule("implements StateMachine", () => checkMembers(trial));
+	checkCommands(options);
 	for (const [title, rule] of Object.entries(RULES)) checkRule(title, () => rule(trial));
 	if (options.machine) checkRule("changes nothing when it refuses a command", () => checkRefusals(trial));
 	const stateBytes = checkRule("fits a snapshot, also at its largest", () => checkSize(trial, limitBytes));
@@ -76,6 +77,13 @@ function checkMembers(trial: Trial): void {
 	for (const name of METHODS) assert.ok(typeof machine[name] === "function", `the method ${name} is missing`);
 	assert.ok(machine.kind > 0 && machine.kind === machine.kind >>> 0, "kind must be from 1 to 4,294,967,295");
 	assert.ok(machine.appliedIndex === 0, "appliedIndex must begin at 0");
+}
+
+/** The rules compare states that they grow from one seed. Other commands would get the state machine blamed. */
+function checkCommands({ command }: StateMachineOptions): void {
+	const [one, other] = [new Random(1), new Random(1)].map((random) => command((bound) => random.below(bound), 1));
+	if (`${one}` !== `${other}`)
+		throw new TypeError("the option command must depend only on its arguments. Its second one counts the commands");
 }
 
 /** A refused command keeps the revision, so no program would hear of its change. */

@@ -19,7 +19,7 @@ export interface StateMachineOptions {
 	create?(): StateMachine;
 	/**
 	 * Returns a command that a client could send. The commands should reach all of the state, and make it as large as it
-	 * can get.
+	 * can get. A command must depend only on the two arguments.
 	 * @param random returns a whole number from 0 to `bound` - 1
 	 * @param index of the command in the log, from 1 on
 	 */

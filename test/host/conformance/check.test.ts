@@ -88,6 +88,7 @@ describe("checkStateMachine", () => {
 			{ ...TAPE, limits: "A" },
 			{ ...TAPE, limits: PROFILE_F },
 			{ ...TAPE, create: () => tape },
+			{ ...TAPE, command: () => Uint8Array.of(calls++) },
 		])
 			assert.throws(
 				() => checkStateMachine(options as StateMachineOptions),
