@@ -1,4 +1,25 @@
-/** Lets `JSON.stringify` of the emulated boards take objects in flash, as that of a chip does. */
+/** Gives the older engine of the emulated boards what that of a chip has. */
+
+/** Adds a method that changes a copy of an array. */
+function addCopying(name, change) {
+	Object.defineProperty(Array.prototype, name, {
+		value(...words) {
+			const copy = Array.from(this);
+			change.apply(copy, words);
+			return copy;
+		},
+	});
+}
+
+addCopying("toReversed", Array.prototype.reverse);
+addCopying("toSorted", Array.prototype.sort);
+addCopying("toSpliced", Array.prototype.splice);
+addCopying("with", function (index, value) {
+	if (index >= this.length || index < -this.length) throw new RangeError("invalid index");
+	this.splice(index, 1, value);
+});
+
+// A chip's `JSON.stringify` takes objects in flash.
 const original = JSON.stringify;
 
 // The engine marks each object to detect cycles, so it refuses one that is in flash.

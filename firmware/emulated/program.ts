@@ -14,7 +14,7 @@ import "../application/built-ins.js";
 import { servePage } from "../application/page.ts";
 import * as recipes from "../application/recipes.js";
 import start from "../application/start.js";
-import "./stringify.js";
+import "./built-ins.js";
 
 export class Program implements Guest {
 	/** What `trace` has got since its last line ended; null for nothing. */

@@ -25,7 +25,7 @@ import type { Connections } from "../../../platform/simulated/wiring.ts";
 import { COPY_MS } from "../../application/postponed.ts";
 import type { Supervisor } from "../../application/supervisor.ts";
 import type { AbortHook } from "../../board/abort.ts";
-import "../stringify.js";
+import "../built-ins.js";
 import type { ServingMember } from "./member.ts";
 import { native as loneNative, SDK as SMALL_SDK, state } from "./stand-ins.ts";
 
