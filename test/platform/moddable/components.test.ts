@@ -33,4 +33,8 @@ describe("the manifests", () => {
 		);
 		assert.deepEqual(undeclared, []);
 	});
+
+	it("declare esp_security, because the HTTP client's header includes one of its headers since ESP-IDF 6.1", () => {
+		assert.ok(declaredIn("firmware/manifests/manifest-alerts.json").includes("esp_security"));
+	});
 });
