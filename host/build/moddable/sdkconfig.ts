@@ -49,6 +49,8 @@ const LEFT_OUT_OF_SMALL_SLOTS = [
 
 /** AES then rotates the words of one table, in place of reading three more for each direction. That saves 6,144 bytes. */
 const FEWER_TABLES = "CONFIG_MBEDTLS_AES_FEWER_TABLES=y";
+/** The ROM of a C6 has the whole `printf`. The small one, which the SDK chooses, takes 22,000 bytes of the flash. */
+const PRINTF_OF_ROM = "CONFIG_LIBC_NEWLIB_NANO_FORMAT=n";
 
 export interface Target {
 	readonly chip: string;
@@ -86,6 +88,7 @@ export function mergeSdkconfig(
 	const ofChip = [`CONFIG_ESP_BROWNOUT_DET_LVL_SEL_${brownOutLevel}=y`, ...settingsOf(extras)];
 	if (isClient) ofChip.push(...OF_CLIENT);
 	if (flashMegabytes === 4) ofChip.push(...LEFT_OUT_OF_SMALL_SLOTS, FEWER_TABLES);
+	if (flashMegabytes === 4 && chip === "esp32c6") ofChip.push(PRINTF_OF_ROM);
 	if (hasUsb) ofChip.push("CONFIG_ESP_CONSOLE_USB_SERIAL_JTAG=y");
 	if (flashMegabytes !== undefined)
 		// The first line turns off the default of the SDK.

@@ -47,6 +47,12 @@ describe("the settings of ESP-IDF for a target", () => {
 		assert.doesNotMatch(merged(4), /(WPA3_SAE|SECP256R1_ENABLED|CCM_C|CMAC_C|MODE_CBC|MODE_CTR|FLASHSIZE_4MB)=n/);
 	});
 
+	it("take printf from the ROM of a C6 in small slots, and the small printf from the other ROMs", () => {
+		const isWhole = (chip: string) =>
+			mergeSdkconfig({ chip, hasUsb: false, sdkconfig: "" }, 4).includes("NANO_FORMAT=n");
+		assert.deepEqual(["esp32", "esp32c3", "esp32c6", "esp32s3"].filter(isWhole), ["esp32c6"]);
+	});
+
 	it("are refused for a chip whose levels are not known", () =>
 		assert.throws(() => chosen("esp32h2", false), /choose a target/));
 });
