@@ -27,6 +27,11 @@ const GROUPS = {
 			onBoards("scripts/verify/soak.ts"),
 			"boards under load lose nothing in power cuts, floods, updates and changes of members",
 		],
+		[
+			"chips",
+			node("scripts/verify/hardware/chips/main.ts"),
+			"the real image serves on three emulated ESP32-C6 chips, and survives crashes and power cuts",
+		],
 	],
 	"On real boards": [
 		[

@@ -2,7 +2,7 @@
 import { mkdtempDisposableSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { buildImage } from "../../../host/build/esp32/firmware.ts";
+import { buildImage, type Image } from "../../../host/build/esp32/firmware.ts";
 import { journalPlace, TABLE_BYTES } from "../../../host/build/moddable/partition-table.ts";
 import { buildTools, flashTools } from "../../../host/build/moddable/tools.ts";
 import type { BoardState } from "../../../host/cli/boards/adopt/board-line.ts";
@@ -19,10 +19,17 @@ export const PROGRAM = join(import.meta.dirname, "program");
 const TABLE_OFFSET = "0x8000";
 const ESPTOOL_MS = 60_000;
 
+/** What some steps need. */
+export type Need = "a watchdog" | "a radio between the boards" | "a time server" | "a real network";
+
 export interface Bench {
-	readonly isEmulated: boolean;
-	/** For a board whose console is silent. @returns false if it cannot be a member */
-	mayBeMember(port: string): Promise<boolean>;
+	/** What the report calls the boards. */
+	readonly name: string;
+	readonly lacks: readonly Need[];
+	/** The time that passes for the boards. */
+	nowMs(): number;
+	/** How many seconds of this computer one of the boards' seconds may take. */
+	readonly slowness: number;
 	/** Gives the boards the program. @returns what the report says about that */
 	install(ports: readonly string[], erases: boolean): Promise<string>;
 	target(boards: readonly BoardState[], secretFile: string): Promise<Target>;
@@ -33,9 +40,31 @@ export interface Bench {
 	router(isOn: boolean): Promise<unknown>;
 }
 
+/** A bench whose boards were there before the check. */
+export interface UsedBench extends Bench {
+	/** For a board whose console is silent. @returns false if it cannot be a member */
+	mayBeMember(port: string): Promise<boolean>;
+}
+
 async function inScratch<Result>(work: (folder: string) => Promise<Result>): Promise<Result> {
 	using folder = mkdtempDisposableSync(join(tmpdir(), "balsa-hardware-"));
 	return await work(folder.path);
+}
+
+/** @param folder gets the image */
+export function buildProgram(target: string, folder: string): Promise<Image> {
+	const { environment, sdk } = buildTools(ROOT, true);
+	const order = { environment, manifest: join(PROGRAM, "manifest.json"), target, values: [], warn: console.error };
+	return inScratch((scratch) => buildImage(sdk, scratch, folder, order));
+}
+
+export function describeImage({ lines }: Image): string {
+	return lines.map((line) => line.replace(/ +/g, " ")).join("; ");
+}
+
+export function targetByAddresses(boards: readonly BoardState[], secretFile: string): Promise<Target> {
+	const cluster = boards.map(({ address, id, port }) => ({ id, host: address, port }));
+	return targetOf({ cluster, clusterId: clusterId(boards[0].cluster), secretFile });
 }
 
 /**
@@ -43,7 +72,7 @@ async function inScratch<Result>(work: (folder: string) => Promise<Result>): Pro
  * boot loader, where the chip stays with "no-reset".
  * @param folder gets the image
  */
-export function realBench(target: string, folder: string): Bench {
+export function realBench(target: string, folder: string): UsedBench {
 	const env = flashTools();
 	const options = { environment: env as Record<string, string>, timeoutMs: ESPTOOL_MS };
 	const esptool = (port: string, after: "no-reset" | "hard-reset", ...order: string[]) =>
@@ -54,7 +83,10 @@ export function realBench(target: string, folder: string): Bench {
 		return esptool(board.path, after, "--no-stub", "read-mac");
 	};
 	return {
-		isEmulated: false,
+		name: `real boards, ${target}`,
+		lacks: [],
+		nowMs: () => performance.now(),
+		slowness: 1,
 		mayBeMember: (port) =>
 			inScratch(async (scratch) => {
 				const file = join(scratch, "table.bin");
@@ -62,17 +94,12 @@ export function realBench(target: string, folder: string): Bench {
 				return journalPlace(readFileSync(file)) !== undefined;
 			}),
 		async install(ports, erases) {
-			const { environment, sdk } = buildTools(ROOT, true);
-			const order = { environment, manifest: join(PROGRAM, "manifest.json"), target, values: [], warn: console.error };
-			const image = await inScratch((scratch) => buildImage(sdk, scratch, folder, order));
+			const image = await buildProgram(target, folder);
 			// The check has asked each board, and its own --erase is the consent to lose a member.
 			for (const port of ports) flashBoard({ env, folder, image }, port, erases, erases);
-			return image.lines.map((line) => line.replace(/ +/g, " ")).join("; ");
+			return describeImage(image);
 		},
-		target(boards, secretFile) {
-			const cluster = boards.map(({ address, id, port }) => ({ id, host: address, port }));
-			return targetOf({ cluster, clusterId: clusterId(boards[0].cluster), secretFile });
-		},
+		target: targetByAddresses,
 		stop: (board) => reset(board, "no-reset"),
 		start: (board) => reset(board, "hard-reset"),
 		router: async () => {},
@@ -80,10 +107,13 @@ export function realBench(target: string, folder: string): Bench {
 }
 
 /** The boards got the program from their launcher. Its router takes any name, so it must be off for a board to miss it. */
-export function emulatedBench(folder: string): Bench {
+export function emulatedBench(folder: string): UsedBench {
 	process.env["BALSA_STATE"] = statePath(folder);
 	return {
-		isEmulated: true,
+		name: "EMULATED boards, which says nothing about real chips",
+		lacks: ["a real network"],
+		nowMs: () => performance.now(),
+		slowness: 1,
 		mayBeMember: async () => true,
 		install: async () => "nothing was flashed, because the boards are emulated",
 		target: async () => localTarget(),

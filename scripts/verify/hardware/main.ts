@@ -16,19 +16,22 @@ import { CommandFailure, EXIT_REFUSED, refused, usage } from "../../../host/term
 import { npmCommand } from "../../../host/terminal/npm-command.ts";
 import { integer } from "../../../host/terminal/parse.ts";
 import { BalsaClient } from "../../../platform/node/client/client.ts";
-import { type Bench, emulatedBench, realBench } from "./bench.ts";
-import { PATIENCE_MS, put, type Site, STEPS, settle } from "./steps.ts";
+import { type Bench, emulatedBench, realBench, type UsedBench } from "./bench.ts";
+import { patiently, put, type Site, STEPS, settle } from "./steps.ts";
 import { Terminal } from "./terminal.ts";
 
 interface Options {
 	pin: number;
 	ssid: string;
 	password?: string;
-	target: string;
 	erase?: boolean;
 	brief?: boolean;
 	only?: string[];
 	folder: string;
+}
+
+interface TypedOptions extends Options {
+	target: string;
 }
 
 export const IDS = [1, 2, 3];
@@ -38,6 +41,9 @@ const SILENCE_MS = 5000;
 const MEETING_CHANNEL = "6";
 const USUAL = { writes: 5000, awayMs: 60_000 };
 const BRIEF = { writes: 100, awayMs: 5000 };
+
+/** npm runs its scripts in the package's root, wherever the person has typed the command. */
+export const typed = (path: string) => resolve(process.env["INIT_CWD"] ?? ".", path);
 
 /** The lines of the report, which are printed as they come. */
 class Report {
@@ -67,7 +73,7 @@ class Report {
 	}
 }
 
-function checkOptions(ports: readonly string[], { pin, target }: Options): void {
+function checkOptions(ports: readonly string[], { pin, target }: TypedOptions): void {
 	if (ports.length !== IDS.length) throw usage("name the serial ports of three boards");
 	const missing = ports.find((port) => !existsSync(port));
 	if (missing !== undefined) throw refused(`NO_PORT: ${missing}: there is no such port. Check the cable`);
@@ -77,7 +83,7 @@ function checkOptions(ports: readonly string[], { pin, target }: Options): void 
 }
 
 /** It asks the console first, because that does not disturb a member. */
-async function mayBeMember(port: string, bench: Bench): Promise<boolean> {
+async function mayBeMember(port: string, bench: UsedBench): Promise<boolean> {
 	const line = new BoardLine(port, { timeoutMs: SILENCE_MS, retryMs: RETRY_MS });
 	const state = await line
 		.ask("state")
@@ -86,10 +92,7 @@ async function mayBeMember(port: string, bench: Bench): Promise<boolean> {
 	return state === undefined ? bench.mayBeMember(port) : !FREE.includes(state.admission);
 }
 
-async function refuseMembers(ports: readonly string[], bench: Bench): Promise<void> {
-	const advice = bench.isEmulated
-		? "Start blank boards in a new folder"
-		: "With --erase, it loses its data, its cluster key and its Wi-Fi settings";
+async function refuseMembers(ports: readonly string[], bench: UsedBench, advice: string): Promise<void> {
 	for (const port of ports)
 		if (await mayBeMember(port, bench))
 			throw refused(`NOT_BLANK: ${port}: this board may be a member of a cluster, so no board was changed. ${advice}`);
@@ -100,23 +103,25 @@ async function formCluster(bench: Bench, boards: readonly Terminal[], options: O
 	// Only a board that runs the check's program is adopted.
 	for (const board of boards) await board.state().finally(() => board.close());
 	const secretFile = join(folder, "cluster.key");
-	const members = await adopt({
-		ports: boards.map(({ path }) => path),
-		network: { ssid, password },
-		spareChannel: MEETING_CHANNEL,
-		secretFile,
-		timeoutMs: PATIENCE_MS,
-		retryMs: RETRY_MS,
-		report: () => {},
-	});
+	const members = await patiently(bench, (timeoutMs) =>
+		adopt({
+			ports: boards.map(({ path }) => path),
+			network: { ssid, password },
+			spareChannel: MEETING_CHANNEL,
+			secretFile,
+			timeoutMs,
+			retryMs: RETRY_MS,
+			report: () => {},
+		}),
+	);
 	const target = await bench.target(members, secretFile);
 	return { bench, boards, target, client: await BalsaClient.open(target), ...(brief ? BRIEF : USUAL) };
 }
 
 async function runSteps(site: Site, report: Report, { only }: Options): Promise<void> {
-	for (const { name, needsNetwork, run } of STEPS) {
+	for (const { name, needs, run } of STEPS) {
 		if (only?.includes(name) === false) report.add("skipped", name, "--only does not name it");
-		else if (needsNetwork && site.bench.isEmulated) report.add("skipped", name, "it needs a real network");
+		else if (needs && site.bench.lacks.includes(needs)) report.add("skipped", name, `it needs ${needs}`);
 		else await report.step(name, async () => run(site, await settle(site)));
 	}
 }
@@ -137,19 +142,29 @@ async function runAll(bench: Bench, ports: readonly string[], report: Report, op
 	for (const board of boards) board.close();
 }
 
-/** @returns true if all steps have passed @throws Error before it has changed a board */
-async function check(ports: readonly string[], options: Options): Promise<boolean> {
-	const { erase, folder, target } = options;
+/** @throws Error before it has changed a board */
+async function benchAt(ports: readonly string[], options: TypedOptions): Promise<Bench> {
 	checkOptions(ports, options);
 	const rehearsal = rehearsalAt(ports);
-	if (rehearsal !== undefined) checkIds(rehearsal, IDS);
-	const bench = rehearsal === undefined ? realBench(target, join(folder, "image")) : emulatedBench(rehearsal.folder);
-	if (!erase || bench.isEmulated) await refuseMembers(ports, bench);
+	if (rehearsal !== undefined) {
+		checkIds(rehearsal, IDS);
+		const emulated = emulatedBench(rehearsal.folder);
+		await refuseMembers(ports, emulated, "Start blank boards in a new folder");
+		return emulated;
+	}
+	const real = realBench(options.target, join(options.folder, "image"));
+	if (!options.erase)
+		await refuseMembers(ports, real, "With --erase, it loses its data, its cluster key and its Wi-Fi settings");
+	return real;
+}
+
+/** Runs the steps, and writes the report. @returns true if all steps have passed */
+export async function check(bench: Bench, ports: readonly string[], options: Options): Promise<boolean> {
+	const { folder } = options;
 	mkdirSync(folder, { recursive: true });
 	const report = new Report();
 	const git = await run("git", ["describe", "--always", "--dirty"], { cwd: ROOT }).catch(() => undefined);
-	const kind = bench.isEmulated ? "EMULATED boards, which says nothing about real chips" : `real boards, ${target}`;
-	report.say(`Balsa ${VERSION} (${git?.code === 0 ? git.output.trim() : "no commit"}) on three ${kind}`);
+	report.say(`Balsa ${VERSION} (${git?.code === 0 ? git.output.trim() : "no commit"}) on three ${bench.name}`);
 	await runAll(bench, ports, report, options);
 	report.say(report.hasFailed ? "The check has FAILED." : "The check has passed.");
 	writeFileSync(join(folder, "report.txt"), `${report.lines.join("\n")}\n`);
@@ -173,11 +188,10 @@ if (import.meta.main) {
 		.addOption(new Option("--only <steps...>", "after the adoption, run only these steps").choices(names))
 		.option("--folder <dir>", "gets the report, the image, the key and the logs", join(BUILD, "hardware"))
 		.parse();
-	const options = command.opts<Options>();
-	// npm runs its scripts in the package's root, wherever the person has typed the command.
-	const typed = (path: string) => resolve(process.env["INIT_CWD"] ?? ".", path);
+	const ports = command.args.map(typed);
+	const options = { ...command.opts<TypedOptions>(), folder: typed(command.opts<TypedOptions>().folder) };
 	try {
-		if (!(await check(command.args.map(typed), { ...options, folder: typed(options.folder) }))) process.exitCode = 1;
+		if (!(await check(await benchAt(ports, options), ports, options))) process.exitCode = 1;
 	} catch (error) {
 		console.error((error as Error).message);
 		process.exitCode = error instanceof CommandFailure ? error.exitCode : EXIT_REFUSED;

@@ -6,7 +6,7 @@ import { discover } from "../../../host/connect/mdns.ts";
 import type { Target } from "../../../host/connect/target.ts";
 import { expect, pause, waitFor } from "../../../host/emulator/expect.ts";
 import type { BalsaClient } from "../../../platform/node/client/client.ts";
-import type { Bench } from "./bench.ts";
+import type { Bench, Need } from "./bench.ts";
 import type { State, Terminal } from "./terminal.ts";
 
 export interface Site {
@@ -21,48 +21,65 @@ export interface Site {
 
 export interface Step {
 	readonly name: string;
-	/** It needs the computer's own network, which emulated boards cannot reach. */
-	readonly needsNetwork?: boolean;
+	/** A bench that lacks it skips the step. */
+	readonly needs?: Need;
 	/** @param before of each board @returns its figures @throws Error if it fails */
 	run(site: Site, before: readonly State[]): Promise<string>;
 }
 
 /** For all that has no promised time. To join a network may take 30 s. */
-export const PATIENCE_MS = 60_000;
+const PATIENCE_MS = 60_000;
+/** The program's lease and three elections, as docs/application.md promises. */
+const TAKEOVER_MS_MAX = 5000 + 7200;
 const POLL_MS = 100;
 const VALUE_BYTES = 256;
 /** For a write that is expected to fail. */
 const REFUSAL_MS = 2000;
+const WRITES_BEFORE_RESET = 10;
 const CLOCK_ERROR_MS_MAX = 5000;
 
 const isOn = ({ level }: State) => level === 1;
 const seconds = (ms: number) => `${(ms / 1000).toFixed(1)} s`;
-const since = (startMs: number) => seconds(performance.now() - startMs);
+const since = ({ bench }: Site, startMs: number) => seconds(bench.nowMs() - startMs);
+const refusalMs = ({ bench }: Site) => REFUSAL_MS * bench.slowness;
 const without = (boards: readonly Terminal[], one: Terminal) => boards.filter((board) => board !== one);
 const each = <Result>(boards: readonly Terminal[], act: (board: Terminal) => Promise<Result>) =>
 	Promise.all(boards.map(act));
 
-/** @returns the boards' states, as soon as they are as expected */
-function until(boards: readonly Terminal[], expected: string, holds: (states: State[]) => boolean): Promise<State[]> {
-	const ask = () => pause(POLL_MS).then(() => each(boards, (board) => board.state()));
-	return waitFor(expected, PATIENCE_MS, ask, holds, JSON.stringify);
+/** For work that can wait only by this computer's clock. Slow boards get no more of their own time for that. */
+export async function patiently<Result>(bench: Bench, work: (timeoutMs: number) => Promise<Result>): Promise<Result> {
+	const startMs = bench.nowMs();
+	const result = await work(PATIENCE_MS * bench.slowness);
+	const tookMs = bench.nowMs() - startMs;
+	if (bench.slowness > 1) expect(tookMs <= PATIENCE_MS, `an end within ${PATIENCE_MS} ms`, `one after ${tookMs} ms`);
+	return result;
 }
 
-export async function settle({ boards }: Site): Promise<State[]> {
+/** @returns the boards' states, as soon as they are as expected */
+async function until({ bench, boards }: Site, expected: string, holds: (states: State[]) => boolean): Promise<State[]> {
+	for (const endMs = bench.nowMs() + PATIENCE_MS; ;) {
+		await pause(POLL_MS);
+		const states = await each(boards, (board) => board.state());
+		if (holds(states)) return states;
+		expect(bench.nowMs() < endMs, `${expected} within ${PATIENCE_MS} ms`, JSON.stringify(states));
+	}
+}
+
+export async function settle(site: Site): Promise<State[]> {
 	const serves = ({ address, leader, level }: State) => address !== "" && leader !== 0 && level !== undefined;
-	return until(boards, "three boards with a leader, and one high pin", (states) => {
+	return until(site, "three boards with a leader, and one high pin", (states) => {
 		for (const { error } of states) expect(error === undefined, "a pin that the chip can drive", `${error}`);
 		return states.every(serves) && states.filter(isOn).length === 1;
 	});
 }
 
-export async function put({ client }: Site, key: string, value: string): Promise<void> {
-	const { reason } = await client.put(key, value, PATIENCE_MS);
+export async function put({ bench, client }: Site, key: string, value: string): Promise<void> {
+	const { reason } = await patiently(bench, (ms) => client.put(key, value, ms));
 	expect(reason === DONE, "a write from this computer to succeed", reasonName(reason));
 }
 
-async function readCount({ client }: Site): Promise<number> {
-	const { reason, value } = await client.get("check/count", PATIENCE_MS);
+async function readCount({ bench, client }: Site): Promise<number> {
+	const { reason, value } = await patiently(bench, (ms) => client.get("check/count", ms));
 	expect(reason === DONE, "a read from this computer to succeed", reasonName(reason));
 	return Number(Buffer.from(value).toString());
 }
@@ -78,9 +95,9 @@ async function expectCalm({ boards }: Site, before: readonly State[]): Promise<v
 }
 
 /** Waits until a board has restarted by itself, and fails unless that has released its pin. */
-async function expectRelease(board: Terminal, before: State, cause: RegExp): Promise<void> {
+async function expectRelease(site: Site, board: Terminal, before: State, cause: RegExp): Promise<void> {
 	const isBack = ({ boot, levelAtBoot }: State) => boot !== before.boot && levelAtBoot !== undefined;
-	const [{ levelAtBoot, reason }] = await until([board], "a restart", ([state]) => isBack(state));
+	const [{ levelAtBoot, reason }] = await until({ ...site, boards: [board] }, "a restart", ([state]) => isBack(state));
 	expect(cause.test(reason), `a restart by ${cause.source}`, `one by ${reason}`);
 	expect(levelAtBoot === -1, "the restart to release the pin", `it was still driven, with level ${levelAtBoot}`);
 }
@@ -92,46 +109,52 @@ async function fail(holder: Terminal, action: "hang" | "crash"): Promise<void> {
 	await waitFor("the holder's pin to be high", PATIENCE_MS, () => holder.state(action), hasObeyed, JSON.stringify);
 }
 
-function untilMoved(boards: readonly Terminal[], holder: Terminal): Promise<State[]> {
-	return until(without(boards, holder), "another high pin", (states) => {
+/** Call it when the holder fails. @returns the time until another board has started the job */
+async function untilMoved(site: Site, holder: Terminal): Promise<string> {
+	const { bench, boards } = site;
+	const startMs = bench.nowMs();
+	const states = await until({ ...site, boards: without(boards, holder) }, "another high pin", (states) => {
 		// Its last lines would be lost if its port disappears at the restart.
 		holder.read();
 		return states.some(isOn);
 	});
+	// The time until this computer has asked is not the board's.
+	const tookMs = bench.nowMs() - startMs - (states.find(isOn)?.heldMs ?? 0);
+	expect(tookMs <= TAKEOVER_MS_MAX, `a takeover within ${seconds(TAKEOVER_MS_MAX)}`, `one after ${seconds(tookMs)}`);
+	return seconds(tookMs);
 }
 
 /** Lets the holder hang, and waits for the next one. @returns the times */
-async function takeOver(boards: readonly Terminal[], holder: Terminal): Promise<string> {
+async function takeOver(site: Site, holder: Terminal): Promise<string> {
 	await fail(holder, "hang");
-	const startMs = performance.now();
-	await untilMoved(boards, holder);
+	const takeover = await untilMoved(site, holder);
 	const [, level = "1", offMs] = /hangs with level (\S+) after (\d+) ms/.exec(holder.read()) ?? [];
 	expect(level !== "1", "the timer to switch the pin off before another board's goes on", "it stayed high");
-	return `pin off after ${seconds(Number(offMs))}, takeover after ${since(startMs)}`;
+	return `pin off after ${seconds(Number(offMs))}, takeover after ${takeover}`;
 }
 
-async function hang({ boards }: Site, before: readonly State[]): Promise<string> {
+async function hang(site: Site, before: readonly State[]): Promise<string> {
+	const { boards } = site;
 	const at = before.findIndex(isOn);
-	const times = await takeOver(boards, boards[at]);
-	await expectRelease(boards[at], before[at], /watchdog/);
+	const times = await takeOver(site, boards[at]);
+	await expectRelease(site, boards[at], before[at], /watchdog/);
 	return times;
 }
 
-async function crash({ boards }: Site, before: readonly State[]): Promise<string> {
+async function crash(site: Site, before: readonly State[]): Promise<string> {
+	const { boards } = site;
 	const at = before.findIndex(isOn);
 	await fail(boards[at], "crash");
-	const startMs = performance.now();
-	await untilMoved(boards, boards[at]);
-	const takeover = since(startMs);
-	await expectRelease(boards[at], before[at], /software/);
+	const takeover = await untilMoved(site, boards[at]);
+	await expectRelease(site, boards[at], before[at], /software/);
 	return `pin released, takeover after ${takeover}`;
 }
 
 async function load(site: Site, before: readonly State[]): Promise<string> {
-	const term = async () => (await site.client.get("check/pin", PATIENCE_MS)).term;
-	const [firstTerm, startMs] = [await term(), performance.now()];
+	const term = async () => (await patiently(site.bench, (ms) => site.client.get("check/pin", ms))).term;
+	const [firstTerm, startMs] = [await term(), site.bench.nowMs()];
 	for (let count = 1; count <= site.writes; count++) await putCount(site, count);
-	const time = since(startMs);
+	const time = since(site, startMs);
 	const count = await readCount(site);
 	expect(count === site.writes, `to read ${site.writes}`, `${count}`);
 	await expectCalm(site, before);
@@ -152,11 +175,11 @@ async function whileStopped<Result>({ bench }: Site, boards: readonly Terminal[]
 function majority(site: Site, [{ leader }]: readonly State[]): Promise<string> {
 	const first = site.boards[leader - 1];
 	return whileStopped(site, [first], async () => {
-		const startMs = performance.now();
+		const startMs = site.bench.nowMs();
 		await putCount(site, 0);
-		const time = since(startMs);
+		const time = since(site, startMs);
 		const { reason } = await whileStopped(site, without(site.boards, first).slice(1), () =>
-			site.client.put("check/alone", "", REFUSAL_MS),
+			site.client.put("check/alone", "", refusalMs(site)),
 		);
 		expect(reason !== DONE, "one board alone to accept no write", "it has accepted one");
 		return `a write ${time} after the leader's end, and none with one board left`;
@@ -168,13 +191,18 @@ async function reset(site: Site, before: readonly State[]): Promise<string> {
 	await putCount(site, acknowledged);
 	const writing = (async () => {
 		while (isWriting)
-			if ((await site.client.put("check/count", String(acknowledged + 1), REFUSAL_MS)).reason === DONE) acknowledged++;
+			if ((await site.client.put("check/count", String(acknowledged + 1), refusalMs(site))).reason === DONE)
+				acknowledged++;
 	})();
-	await pause(1000);
-	await whileStopped(site, site.boards, () => {
+	try {
+		await patiently(site.bench, (ms) => waitFor("some writes", ms, () => acknowledged >= WRITES_BEFORE_RESET, Boolean));
+		await whileStopped(site, site.boards, () => {
+			isWriting = false;
+			return writing;
+		});
+	} finally {
 		isWriting = false;
-		return writing;
-	}).finally(() => (isWriting = false));
+	}
 	const after = await settle(site);
 	for (const [at, { boot, id }] of after.entries())
 		expect(boot !== before[at].boot, `a reset of board ${id}`, "none; its port may lack the lines DTR and RTS");
@@ -184,9 +212,9 @@ async function reset(site: Site, before: readonly State[]): Promise<string> {
 	return `none of ${acknowledged} writes lost; from the boot until ready: ${times}`;
 }
 
-function untilSpareWorks({ boards }: Site): Promise<State[]> {
+function untilSpareWorks(site: Site): Promise<State[]> {
 	const reachesBoth = ({ spare }: State) => /^reaches \d \d;/.test(spare);
-	return until(boards, "a spare path between all boards", (states) => states.every(reachesBoth));
+	return until(site, "a spare path between all boards", (states) => states.every(reachesBoth));
 }
 
 /** The job must go on, and then move. Its old holder must catch up with long frames. @returns the times */
@@ -195,13 +223,17 @@ async function withoutWifi(site: Site, before: readonly State[]): Promise<string
 	const at = before.findIndex(isOn);
 	await each(boards, (board) => board.state("leave"));
 	await pause(awayMs);
-	await until(boards, "boards without an address", (states) => states.every(({ address }) => address === ""));
+	await until(site, "boards without an address", (states) => states.every(({ address }) => address === ""));
 	await expectCalm(site, before);
-	const times = await takeOver(boards, boards[at]);
+	const times = await takeOver(site, boards[at]);
 	await without(boards, boards[at])[0].state("write");
-	await until([boards[at]], "a restart", ([{ boot = before[at].boot }]) => boot !== before[at].boot);
+	await until(
+		{ ...site, boards: [boards[at]] },
+		"a restart",
+		([{ boot = before[at].boot }]) => boot !== before[at].boot,
+	);
 	await boards[at].state("leave");
-	await until(boards, "long writes on all boards", (states) => states.every((state) => state.hasLongWrites));
+	await until(site, "long writes on all boards", (states) => states.every((state) => state.hasLongWrites));
 	return times;
 }
 
@@ -213,18 +245,18 @@ async function spare(site: Site): Promise<string> {
 		await bench.router(true);
 		await each(boards, (board) => board.state("return"));
 	});
-	const startMs = performance.now();
+	const startMs = site.bench.nowMs();
 	await settle(site);
-	const back = since(startMs);
+	const back = since(site, startMs);
 	// A board remembers for a while whom it has reached.
 	await pause(awayMs / 2);
 	const frames = (await untilSpareWorks(site)).map((state) => state.spare.split("; ").at(-1)).join("; ");
 	return `the job ran for ${seconds(awayMs)} without Wi-Fi; ${times}; back in the Wi-Fi after ${back}; ${frames}`;
 }
 
-async function time({ boards }: Site): Promise<string> {
+async function time(site: Site): Promise<string> {
 	const isRight = ({ utcMs = 0 }: State) => Math.abs(utcMs - Date.now()) < CLOCK_ERROR_MS_MAX;
-	await until(boards, "this computer's time, for which a board needs the internet", (states) => states.every(isRight));
+	await until(site, "this computer's time, for which a board needs the internet", (states) => states.every(isRight));
 	return "all boards have the time of day";
 }
 
@@ -262,15 +294,15 @@ async function memory({ boards }: Site): Promise<string> {
 }
 
 export const STEPS: readonly Step[] = [
-	{ name: "hang", run: hang },
+	{ name: "hang", run: hang, needs: "a watchdog" },
 	{ name: "crash", run: crash },
 	{ name: "load", run: load },
 	// A reset clears the lowest free memory, so this follows the load.
 	{ name: "memory", run: memory },
 	{ name: "majority", run: majority },
 	{ name: "reset", run: reset },
-	{ name: "spare", run: spare },
-	{ name: "time", run: time },
-	{ name: "mdns", run: mdns, needsNetwork: true },
-	{ name: "syslog", run: syslog, needsNetwork: true },
+	{ name: "spare", run: spare, needs: "a radio between the boards" },
+	{ name: "time", run: time, needs: "a time server" },
+	{ name: "mdns", run: mdns, needs: "a real network" },
+	{ name: "syslog", run: syslog, needs: "a real network" },
 ];

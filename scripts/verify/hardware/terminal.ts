@@ -19,6 +19,8 @@ export interface State {
 	readonly levelAtBoot?: number;
 	/** Why the pin could not be opened. */
 	readonly error?: string;
+	/** Since the job has last started on this board. */
+	readonly heldMs?: number;
 	/** How often the job has stopped in this boot. */
 	readonly stops: number;
 	/** From the boot until the board had its copy of the store. */

@@ -26,7 +26,7 @@ export default function main() {
 	const board = globalThis.balsaSupervisor.runtime.host;
 	const clock = timeOfDay(cluster);
 	const seen = { stops: 0 };
-	let pin;
+	let pin, startedMs;
 
 	function state() {
 		const { address, crashes, leader, node } = board;
@@ -38,6 +38,7 @@ export default function main() {
 			address,
 			leader,
 			level: pin === undefined ? undefined : pinLevel(pin),
+			heldMs: startedMs === undefined ? undefined : Time.ticks - startedMs,
 			turnMs: node?.member?.longestTurnMs,
 			spare: board.spareLine(),
 			hasLongWrites: cluster.isReady && Number(cluster.get("check/long")) === LONG_WRITES,
@@ -50,7 +51,11 @@ export default function main() {
 		pin = Number(value);
 		seen.levelAtBoot = pinLevel(pin);
 		try {
-			const output = cluster.lead("job", { onStart: () => output.write(1), onStop: () => seen.stops++ }).output(pin);
+			const onStart = () => {
+				startedMs = Time.ticks;
+				output.write(1);
+			};
+			const output = cluster.lead("job", { onStart, onStop: () => seen.stops++ }).output(pin);
 		} catch (error) {
 			seen.error = error.message;
 		}
