@@ -13,6 +13,7 @@ import { statePath } from "../../../host/emulator/state.ts";
 import { ROOT } from "../../../host/paths.ts";
 import { must } from "../../../host/system/process.ts";
 import { clusterId } from "../../../host/terminal/parse.ts";
+import { type Pace, REAL_TIME } from "./patience.ts";
 import type { Terminal } from "./terminal.ts";
 
 export const PROGRAM = join(import.meta.dirname, "program");
@@ -22,14 +23,10 @@ const ESPTOOL_MS = 60_000;
 /** What some steps need. */
 export type Need = "a watchdog" | "a radio between the boards" | "a time server" | "a real network";
 
-export interface Bench {
+export interface Bench extends Pace {
 	/** What the report calls the boards. */
 	readonly name: string;
 	readonly lacks: readonly Need[];
-	/** The time that passes for the boards. */
-	nowMs(): number;
-	/** How many seconds of this computer one of the boards' seconds may take. */
-	readonly slowness: number;
 	/** Gives the boards the program. @returns what the report says about that */
 	install(ports: readonly string[], erases: boolean): Promise<string>;
 	target(boards: readonly BoardState[], secretFile: string): Promise<Target>;
@@ -85,8 +82,7 @@ export function realBench(target: string, folder: string): UsedBench {
 	return {
 		name: `real boards, ${target}`,
 		lacks: [],
-		nowMs: () => performance.now(),
-		slowness: 1,
+		...REAL_TIME,
 		mayBeMember: (port) =>
 			inScratch(async (scratch) => {
 				const file = join(scratch, "table.bin");
@@ -112,8 +108,7 @@ export function emulatedBench(folder: string): UsedBench {
 	return {
 		name: "EMULATED boards, which says nothing about real chips",
 		lacks: ["a real network"],
-		nowMs: () => performance.now(),
-		slowness: 1,
+		...REAL_TIME,
 		mayBeMember: async () => true,
 		install: async () => "nothing was flashed, because the boards are emulated",
 		target: async () => localTarget(),

@@ -17,7 +17,8 @@ import { npmCommand } from "../../../host/terminal/npm-command.ts";
 import { integer } from "../../../host/terminal/parse.ts";
 import { BalsaClient } from "../../../platform/node/client/client.ts";
 import { type Bench, emulatedBench, realBench, type UsedBench } from "./bench.ts";
-import { patiently, put, type Site, STEPS, settle } from "./steps.ts";
+import { patiently } from "./patience.ts";
+import { put, type Site, STEPS, settle } from "./steps.ts";
 import { Terminal } from "./terminal.ts";
 
 interface Options {
@@ -128,7 +129,7 @@ async function runSteps(site: Site, report: Report, { only }: Options): Promise<
 
 async function runAll(bench: Bench, ports: readonly string[], report: Report, options: Options): Promise<void> {
 	const { erase = false, folder, pin } = options;
-	const boards = IDS.map((id) => new Terminal(ports[id - 1], id, join(folder, `console-${id}.log`)));
+	const boards = IDS.map((id) => new Terminal(ports[id - 1], id, join(folder, `console-${id}.log`), bench));
 	let site!: Site;
 	const begin = async () => {
 		site = await formCluster(bench, boards, options);

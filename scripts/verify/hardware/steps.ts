@@ -7,6 +7,7 @@ import type { Target } from "../../../host/connect/target.ts";
 import { expect, pause, waitFor } from "../../../host/emulator/expect.ts";
 import type { BalsaClient } from "../../../platform/node/client/client.ts";
 import type { Bench, Need } from "./bench.ts";
+import { PATIENCE_MS, patiently } from "./patience.ts";
 import type { State, Terminal } from "./terminal.ts";
 
 export interface Site {
@@ -27,8 +28,6 @@ export interface Step {
 	run(site: Site, before: readonly State[]): Promise<string>;
 }
 
-/** For all that has no promised time. To join a network may take 30 s. */
-const PATIENCE_MS = 60_000;
 /** The program's lease and three elections, as docs/application.md promises. */
 const TAKEOVER_MS_MAX = 5000 + 7200;
 const POLL_MS = 100;
@@ -45,15 +44,6 @@ const refusalMs = ({ bench }: Site) => REFUSAL_MS * bench.slowness;
 const without = (boards: readonly Terminal[], one: Terminal) => boards.filter((board) => board !== one);
 const each = <Result>(boards: readonly Terminal[], act: (board: Terminal) => Promise<Result>) =>
 	Promise.all(boards.map(act));
-
-/** For work that can wait only by this computer's clock. Slow boards get no more of their own time for that. */
-export async function patiently<Result>(bench: Bench, work: (timeoutMs: number) => Promise<Result>): Promise<Result> {
-	const startMs = bench.nowMs();
-	const result = await work(PATIENCE_MS * bench.slowness);
-	const tookMs = bench.nowMs() - startMs;
-	if (bench.slowness > 1) expect(tookMs <= PATIENCE_MS, `an end within ${PATIENCE_MS} ms`, `one after ${tookMs} ms`);
-	return result;
-}
 
 /** @returns the boards' states, as soon as they are as expected */
 async function until({ bench, boards }: Site, expected: string, holds: (states: State[]) => boolean): Promise<State[]> {

@@ -2,6 +2,7 @@
 import { appendFileSync } from "node:fs";
 import { SerialPort } from "../../../host/cli/boards/adopt/serial-port.ts";
 import { expect, waitFor } from "../../../host/emulator/expect.ts";
+import { type Pace, patiently } from "./patience.ts";
 
 /** What the program says about its board. A field is missing while the board does not know it. */
 export interface State {
@@ -49,16 +50,18 @@ export class Terminal {
 	/** The longest turn that the board has reported in any boot. */
 	turnMs = 0;
 	readonly #log: string;
+	readonly #pace: Pace;
 	#port: SerialPort | null = null;
 	#text = "";
 	#unfinished = "";
 	#requests = 0;
 
 	/** @param log the file that gets what the board prints */
-	constructor(path: string, id: number, log: string) {
+	constructor(path: string, id: number, log: string, pace: Pace) {
 		this.path = path;
 		this.id = id;
 		this.#log = log;
+		this.#pace = pace;
 	}
 
 	/** @returns the last whole lines that the board has printed since the last request */
@@ -84,7 +87,8 @@ export class Terminal {
 			typedMs = performance.now();
 			return null;
 		};
-		return (await waitFor(`an answer at ${this.path}`, ANSWER_MS, look, Boolean, () => this.#silence())) ?? [];
+		const wait = (ms: number) => waitFor(`an answer at ${this.path}`, ms, look, Boolean, () => this.#silence());
+		return (await patiently(this.#pace, wait, ANSWER_MS)) ?? [];
 	}
 
 	async state(action: Action | "" = ""): Promise<State> {
@@ -117,7 +121,8 @@ export class Terminal {
 	#silence(): string {
 		if (this.#port === null)
 			return "the port does not open; check the cable, and whether the port has another name now";
-		if (this.#text.includes("no command check")) return "another program than that of the check";
+		if (this.#text.includes("no command check"))
+			return "another program than that of the check, or one that still waits for its cluster";
 		if (this.#text.includes("waiting for download")) return "the chip is in its boot loader; press its reset button";
 		if (this.#text !== "") return `only other lines, which are in ${this.#log}`;
 		return "nothing. Close other programs on the port, and press the board's reset button. A chip's own USB port needs a --target that ends in _cdc";

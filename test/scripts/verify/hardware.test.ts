@@ -6,6 +6,7 @@ import { type AddressInfo, connect } from "node:net";
 import { createInterface } from "node:readline";
 import { ROOT } from "../../../host/paths.ts";
 import { Clock } from "../../../scripts/verify/hardware/chips/clock.ts";
+import { patiently } from "../../../scripts/verify/hardware/patience.ts";
 import { type Site, STEPS } from "../../../scripts/verify/hardware/steps.ts";
 import type { State } from "../../../scripts/verify/hardware/terminal.ts";
 
@@ -29,6 +30,17 @@ describe("the hardware check", () => {
 	it("allows a takeover only the lease and 7.2 s, however late this computer sees it", async () => {
 		assert.match(`${await crashWith(7800)}`, /takeover after 12\.2 s/);
 		await assert.rejects(async () => crashWith(7700), /a takeover within 12\.2 s; seen: one after 12\.3 s/);
+	});
+
+	it("waits longer for slow boards, but gives them no more of their own time", async () => {
+		let nowMs = 0;
+		const taking = (tookMs: number) =>
+			patiently({ nowMs: () => nowMs, slowness: 30 }, async (timeoutMs) => {
+				nowMs += tookMs;
+				return timeoutMs;
+			});
+		assert.equal(await taking(60_000), 1_800_000);
+		await assert.rejects(taking(60_001), /an end within 60000 ms/);
 	});
 });
 
