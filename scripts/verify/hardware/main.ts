@@ -111,7 +111,7 @@ async function formCluster(bench: Bench, boards: readonly Terminal[], options: O
 			spareChannel: MEETING_CHANNEL,
 			secretFile,
 			timeoutMs,
-			retryMs: RETRY_MS,
+			retryMs: RETRY_MS * bench.slowness,
 			report: () => {},
 		}),
 	);

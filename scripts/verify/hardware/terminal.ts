@@ -82,9 +82,9 @@ export class Terminal {
 		let typedMs = -Infinity;
 		const look = () => {
 			const found = answer.exec(this.read());
-			if (found !== null || performance.now() < typedMs + RETRY_MS) return found;
-			this.#use((port) => port.write(Buffer.from(`${typedMs > 0 ? FRESH_LINE : ""}${line}\r`)));
-			typedMs = performance.now();
+			if (found !== null || this.#pace.nowMs() < typedMs + RETRY_MS) return found;
+			this.#use((port) => port.write(Buffer.from(`${typedMs >= 0 ? FRESH_LINE : ""}${line}\r`)));
+			typedMs = this.#pace.nowMs();
 			return null;
 		};
 		const wait = (ms: number) => waitFor(`an answer at ${this.path}`, ms, look, Boolean, () => this.#silence());
