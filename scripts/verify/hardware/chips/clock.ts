@@ -1,6 +1,6 @@
 /**
  * One clock for several processes of esp32sim, whose own clocks would drift apart further than leases allow. Each process
- * takes it for its circuit board, and asks it for leave to go on (esp32sim's docs/socket-board.md).
+ * takes it for its circuit board, and asks it for leave to go on (its option `--board socket:`).
  */
 import { createServer, type Socket } from "node:net";
 import { createInterface } from "node:readline";
