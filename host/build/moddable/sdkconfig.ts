@@ -40,9 +40,8 @@ const LEFT_OUT_OF_SMALL_SLOTS = [
 		(curve) => `MBEDTLS_ECP_DP_${curve}_ENABLED`,
 	),
 	...["SHA384_C", "SHA512_C", "ECDSA_DETERMINISTIC"].map((name) => `MBEDTLS_${name}`),
-	...["RSA_C", "KEY_EXCHANGE_RSA", "KEY_EXCHANGE_ECDHE_RSA", "X509_RSASSA_PSS_SUPPORT"].map(
-		(name) => `MBEDTLS_${name}`,
-	),
+	// RSA itself stays, because mbed TLS of ESP-IDF 6.1.1 does not compile without it.
+	...["KEY_EXCHANGE_RSA", "KEY_EXCHANGE_ECDHE_RSA", "X509_RSASSA_PSS_SUPPORT"].map((name) => `MBEDTLS_${name}`),
 	// Balsa's datagrams use AES with CCM, and the login to a network uses it with ECB, CBC, CTR and CMAC.
 	...["GCM_C", "CIPHER_MODE_CFB", "CIPHER_MODE_OFB", "CIPHER_MODE_XTS"].map((name) => `MBEDTLS_${name}`),
 ].map((name) => `CONFIG_${name}=n`);

@@ -40,11 +40,11 @@ describe("the settings of ESP-IDF for a target", () => {
 		assert.deepEqual([spared(true)?.length, spared(false)], [3, null]);
 	});
 
-	it("leave parts of ESP-IDF out only for two slots in 4 MB, and keep WPA3 and the cluster's cipher", () => {
+	it("leave parts of ESP-IDF out only for two slots in 4 MB, and keep WPA3, the cluster's cipher and RSA", () => {
 		const merged = (flash?: number) => mergeSdkconfig({ chip: "esp32c6", hasUsb: false, sdkconfig: "" }, flash);
-		const lacksRsa = (flash?: number) => merged(flash).includes("RSA_C=n");
-		assert.deepEqual([undefined, 4, 8, 16].map(lacksRsa), [false, true, false, false]);
-		assert.doesNotMatch(merged(4), /(WPA3_SAE|SECP256R1_ENABLED|CCM_C|CMAC_C|MODE_CBC|MODE_CTR|FLASHSIZE_4MB)=n/);
+		const lacksGcm = (flash?: number) => merged(flash).includes("GCM_C=n");
+		assert.deepEqual([undefined, 4, 8, 16].map(lacksGcm), [false, true, false, false]);
+		assert.doesNotMatch(merged(4), /(WPA3_SAE|SECP256R1_ENABLED|RSA_C|CCM_C|CMAC_C|MODE_CBC|MODE_CTR|FLASHSIZE_4MB)=n/);
 	});
 
 	it("take printf from the ROM of a C6 in small slots, and the small printf from the other ROMs", () => {
