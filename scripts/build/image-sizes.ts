@@ -6,7 +6,7 @@ import { readFileSync } from "node:fs";
 import type { Build } from "../../host/build/moddable/build.ts";
 import { findLink } from "../../host/build/moddable/findings.ts";
 
-/** For another compiler, the rests are 36,000 and 73,000 more than in those images. The large one has TLS and the page. */
+/** For other tools, the rests are 36,000 and 73,000 more than with ESP-IDF 6.0.1. The large one has TLS and the page. */
 const SMALL_SLOT = { layout: "--flash 4", bytes: 1_835_008, restBytes: 1_060_000 };
 const LARGE_SLOT = { layout: "one slot", bytes: 3_080_192, restBytes: 1_380_000 };
 /** The C of all the SDK's classes for hardware, with the drivers of ESP-IDF. It was measured with the SDK 8.2.3. */
