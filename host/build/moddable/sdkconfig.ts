@@ -40,15 +40,16 @@ const LEFT_OUT_OF_SMALL_SLOTS = [
 		(curve) => `MBEDTLS_ECP_DP_${curve}_ENABLED`,
 	),
 	...["SHA384_C", "SHA512_C", "ECDSA_DETERMINISTIC"].map((name) => `MBEDTLS_${name}`),
-	...["RSA_C", "KEY_EXCHANGE_RSA", "KEY_EXCHANGE_ECDHE_RSA", "X509_RSASSA_PSS_SUPPORT"].map(
-		(name) => `MBEDTLS_${name}`,
-	),
+	// RSA itself stays, because mbed TLS of ESP-IDF 6.1.1 does not compile without it.
+	...["KEY_EXCHANGE_RSA", "KEY_EXCHANGE_ECDHE_RSA", "X509_RSASSA_PSS_SUPPORT"].map((name) => `MBEDTLS_${name}`),
 	// Balsa's datagrams use AES with CCM, and the login to a network uses it with ECB, CBC, CTR and CMAC.
 	...["GCM_C", "CIPHER_MODE_CFB", "CIPHER_MODE_OFB", "CIPHER_MODE_XTS"].map((name) => `MBEDTLS_${name}`),
 ].map((name) => `CONFIG_${name}=n`);
 
 /** AES then rotates the words of one table, in place of reading three more for each direction. That saves 6,144 bytes. */
 const FEWER_TABLES = "CONFIG_MBEDTLS_AES_FEWER_TABLES=y";
+/** The ROM of a C6 has the whole `printf`. The small one, which the SDK chooses, takes 22,000 bytes of the flash. */
+const PRINTF_OF_ROM = "CONFIG_LIBC_NEWLIB_NANO_FORMAT=n";
 
 export interface Target {
 	readonly chip: string;
@@ -86,6 +87,7 @@ export function mergeSdkconfig(
 	const ofChip = [`CONFIG_ESP_BROWNOUT_DET_LVL_SEL_${brownOutLevel}=y`, ...settingsOf(extras)];
 	if (isClient) ofChip.push(...OF_CLIENT);
 	if (flashMegabytes === 4) ofChip.push(...LEFT_OUT_OF_SMALL_SLOTS, FEWER_TABLES);
+	if (flashMegabytes === 4 && chip === "esp32c6") ofChip.push(PRINTF_OF_ROM);
 	if (hasUsb) ofChip.push("CONFIG_ESP_CONSOLE_USB_SERIAL_JTAG=y");
 	if (flashMegabytes !== undefined)
 		// The first line turns off the default of the SDK.
