@@ -32,12 +32,13 @@ const SILENCE_MS = 200;
 const THROTTLE_MS = 1200;
 /** Datagrams are compared with a frame for this long after it came. One that is late keeps the second copies going as long. */
 const LATE_MS = 2000;
-// A member's row of `lateness` has the sequence number of a recent frame, the time at which that came, and until when UDP
-// counts as late.
-const SEQUENCE = 0;
-const FRAME_MS = 1;
-const LATE_UNTIL_MS = 2;
-const ROW = 3;
+// A member's row of `heard` says from when on UDP counts as silent, and until when as late. It also has the sequence number
+// of a recent frame, and the time at which that came. One array for all saves RAM.
+const SILENT_FROM_MS = 0;
+const LATE_UNTIL_MS = 1;
+const SEQUENCE = 2;
+const FRAME_MS = 3;
+const ROW = 4;
 /** Throttled UDP is a token bucket, which gains one datagram in this time. */
 const TOKEN_MS = 200;
 /** The time in which the bucket fills. A copy of a frame only tests the router, so it waits for a full bucket and empties it. */
@@ -75,9 +76,7 @@ export class SparePath extends DeviceNetwork {
 	readonly peers: SparePeers;
 	private readonly owner: Owner;
 	private readonly queue: SpareQueue;
-	/** By slot: from when on the member counts as silent on UDP. */
-	private readonly silentMs: Float64Array;
-	private readonly lateness: Float64Array;
+	private readonly heard: Float64Array;
 	/** For the source of a frame, and for a hint. */
 	private readonly scratch = new Uint8Array(MAC_BYTES);
 	private wasUdp = true;
@@ -96,8 +95,7 @@ export class SparePath extends DeviceNetwork {
 		this.channel = channel;
 		this.queue = new SpareQueue(slots);
 		this.peers = new SparePeers(this.queue, slots, port);
-		this.silentMs = new Float64Array(slots);
-		this.lateness = new Float64Array(ROW * slots);
+		this.heard = new Float64Array(ROW * slots);
 		this.isOpen = espNowOpen(onReadable);
 	}
 
@@ -128,27 +126,26 @@ export class SparePath extends DeviceNetwork {
 	}
 
 	private needsFrames(slot: number): boolean {
-		const nowMs = milliseconds();
-		return nowMs >= this.silentMs[slot] || nowMs < this.lateness[ROW * slot + LATE_UNTIL_MS];
+		return this.isSilent(slot) || milliseconds() < this.heard[ROW * slot + LATE_UNTIL_MS];
 	}
 
 	private noteDatagram(slot: number, buffer: Uint8Array, nowMs: number): void {
-		const { lateness } = this;
+		const { heard } = this;
 		const row = ROW * slot;
-		const sinceMs = nowMs - lateness[row + FRAME_MS];
-		this.silentMs[slot] = nowMs + SILENCE_MS;
-		if (sinceMs > SILENCE_MS && sinceMs < LATE_MS && sequenceOf(buffer) <= lateness[row + SEQUENCE])
-			lateness[row + LATE_UNTIL_MS] = nowMs + LATE_MS;
+		const sinceMs = nowMs - heard[row + FRAME_MS];
+		heard[row + SILENT_FROM_MS] = nowMs + SILENCE_MS;
+		if (sinceMs > SILENCE_MS && sinceMs < LATE_MS && sequenceOf(buffer) <= heard[row + SEQUENCE])
+			heard[row + LATE_UNTIL_MS] = nowMs + LATE_MS;
 	}
 
 	private noteFrame(slot: number, buffer: Uint8Array, nowMs: number): void {
-		const { lateness } = this;
+		const { heard } = this;
 		const row = ROW * slot;
-		if (nowMs < lateness[row + FRAME_MS] + LATE_MS / 2) return;
+		if (nowMs < heard[row + FRAME_MS] + LATE_MS / 2) return;
 		const sequence = sequenceOf(buffer);
 		if (Number.isNaN(sequence)) return;
-		lateness[row + SEQUENCE] = sequence;
-		lateness[row + FRAME_MS] = nowMs;
+		heard[row + SEQUENCE] = sequence;
+		heard[row + FRAME_MS] = nowMs;
 	}
 
 	private passesThrottle(costMs: number): boolean {
@@ -209,12 +206,12 @@ export class SparePath extends DeviceNetwork {
 
 	/** @returns true if UDP has brought nothing lately from the member in `slot` */
 	isSilent(slot: number): boolean {
-		return milliseconds() >= this.silentMs[slot];
+		return milliseconds() >= this.heard[ROW * slot + SILENT_FROM_MS];
 	}
 
 	/** @returns true if UDP has brought a datagram of any member since about that time */
 	hasUdpSince(sinceMs: number): boolean {
-		for (let slot = 0; slot < this.silentMs.length; slot++) if (this.silentMs[slot] > sinceMs) return true;
+		for (let at = SILENT_FROM_MS; at < this.heard.length; at += ROW) if (this.heard[at] > sinceMs) return true;
 		return false;
 	}
 
