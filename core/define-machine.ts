@@ -90,5 +90,6 @@ export function defineMachine(description: MachineDescription): MachineDescripti
 	checkNumber(description.stateBytes, "stateBytes", 1, U32_MAX);
 	checkNumber(description.commandBytes, "commandBytes", 1, U32_MAX);
 	checkNumber(description.answerBytes ?? 0, "answerBytes", 0, ANSWER_BYTES_MAX);
+	if (typeof description.apply !== "function") Object.freeze(description.apply);
 	return Object.freeze(description);
 }
