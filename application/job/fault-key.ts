@@ -3,16 +3,10 @@
  * `balsa/faults/ID` has the format of the setting (fault-setting.ts), and exists only while that has a fault.
  */
 import type { Client } from "../../core/client/client.ts";
-import { WAITER_BYTES } from "../../core/client/keys.ts";
-import { bytesOf, copyOf } from "../../core/client/recipes/names.ts";
+import { bytesOf } from "../../core/client/recipes/names.ts";
 import { DONE } from "../../core/reasons.ts";
-import { isWaiterKey } from "../../core/store/headroom.ts";
-import { NO_LEASE } from "../../core/store/leases.ts";
-import type { Store } from "../../core/store/store.ts";
 import { NO_STATE } from "../access/view.ts";
-import { committedOf } from "../member/copy.ts";
-import { rangeOf } from "../member/listing.ts";
-import { isRetired, memberIdsOf, wasRetired } from "../member/roster.ts";
+import { isRetired, jobsWithWaiters, memberIdsOf, wasRetired } from "../member/roster.ts";
 import { BackgroundRequest } from "../runtime/background-request.ts";
 import { textOf } from "../runtime/data.ts";
 import type { Runtime } from "../runtime/runtime.ts";
@@ -78,17 +72,6 @@ export class FaultKey extends BackgroundRequest {
 	}
 }
 
-/** @returns the checksums of the names of the jobs for which some board waits */
-function jobsWithWaiters({ keys, view }: Store): number[] {
-	const names: number[] = [];
-	for (view.seek(rangeOf(new Uint8Array(0)), 0, NO_LEASE); view.next();) {
-		const { keyLength, keyOffset, lease } = view.found;
-		if (isWaiterKey(keys.bytes, keyOffset, keyLength, lease))
-			names.push(checksumOf(copyOf(keys.bytes, keyOffset, keyLength - WAITER_BYTES)));
-	}
-	return names;
-}
-
 function faultsOf({ host, side }: Runtime, id: number): SavedFault[] {
 	const value = side.local()?.get(faultKeyOf(id))?.value;
 	try {
@@ -108,6 +91,6 @@ function faultsOf({ host, side }: Runtime, id: number): SavedFault[] {
 export function faultsForNewBoard(runtime: Runtime): SavedFault[] {
 	const { host } = runtime;
 	const others = memberIdsOf(host).flatMap((id) => (id === host.id ? [] : faultsOf(runtime, id)));
-	const running = others.length > 0 ? jobsWithWaiters(committedOf(host) as Store) : [];
+	const running = others.length > 0 ? jobsWithWaiters(host).map(checksumOf) : [];
 	return others.filter(({ name }) => !running.includes(name)).concat(faultsOf(runtime, host.id));
 }

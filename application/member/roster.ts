@@ -1,11 +1,18 @@
-/** What a member's program can learn about its cluster apart from the store, such as the members and their addresses. */
+/** What a member's program can learn about its cluster apart from its own keys, such as the members and their addresses. */
+
+import { WAITER_BYTES } from "../../core/client/keys.ts";
+import { copyOf } from "../../core/client/recipes/names.ts";
 import { NOBODY } from "../../core/configuration.ts";
 import { isMemberAt } from "../../core/raft/rules/peers.ts";
 import { PAGE_BYTES } from "../../core/replica/calls/responder.ts";
 import type { Keys } from "../../core/secure/keys.ts";
+import { isWaiterKey } from "../../core/store/headroom.ts";
+import { NO_LEASE } from "../../core/store/leases.ts";
+import type { Store } from "../../core/store/store.ts";
 import { MEMBER_HEAD_BYTES, RELAYED_BYTES_MAX } from "../../core/wire/problems.ts";
 import type { Host } from "../access/host.ts";
 import { committedOf } from "./copy.ts";
+import { rangeOf } from "./listing.ts";
 
 /** @returns the cluster's cryptographic keys; undefined if it has none, and while the node does not run */
 export function clusterKeysOf(host: Host): Keys | undefined {
@@ -106,4 +113,16 @@ export function wholeReportBytes(host: Host, nameBytes: number): number {
 export function addressOf(host: Host, id: number): number {
 	const member = host.node?.member;
 	return member?.addresses.addresses[member.raft.configuration.slotOf(id)] ?? 0;
+}
+
+/** Call it only with a copy of the store. @returns the names of the jobs for which some member waits */
+export function jobsWithWaiters(host: Host): Uint8Array[] {
+	const { keys, view } = committedOf(host) as Store;
+	const names: Uint8Array[] = [];
+	for (view.seek(rangeOf(new Uint8Array(0)), 0, NO_LEASE); view.next();) {
+		const { keyLength, keyOffset, lease } = view.found;
+		if (isWaiterKey(keys.bytes, keyOffset, keyLength, lease))
+			names.push(copyOf(keys.bytes, keyOffset, keyLength - WAITER_BYTES));
+	}
+	return names;
 }

@@ -30,7 +30,7 @@ const SILENCE_MS = 200;
  * brings anything for the shortest election timeout, ESP-NOW may be what has failed, and an election needs UDP.
  */
 const THROTTLE_MS = 1200;
-/** Datagrams are compared with a frame for this long after it came. One that is late keeps the second copies going as long. */
+/** Datagrams are compared with a frame for this long after it came. A late datagram keeps the second copies going as long. */
 const LATE_MS = 2000;
 // A member's row of `heard` says from when on UDP counts as silent, and until when as late. It also has the sequence number
 // of a recent frame, and the time at which that came. One array for all saves RAM.

@@ -17,7 +17,7 @@ import { ticketsOf } from "./tickets.ts";
 const AsyncFunction = (async () => {}).constructor as FunctionConstructor;
 
 /** examples.test.ts runs the examples of these calls on a board. */
-const ONLY_ON_BOARDS = /\.output\(|lastKnown\(|confirm\(|ageOf\(|alarm\(/;
+const ONLY_ON_BOARDS = /\.output\(|lastKnown\(|confirm\(|ageOf\(|alarm\(|settings\(|readings\(/;
 
 function examplesOf(source: string): string[] {
 	const examples = readFileSync(join(ROOT, source), "utf8").matchAll(/@example\s(.*?)\*\//gs);

@@ -21,7 +21,8 @@ describe("links between pages", () => {
 	it("lead to an existing file and heading", () => {
 		let count = 0;
 		for (const page of PAGES) {
-			for (const [, link] of readFileSync(join(ROOT, page), "utf8").matchAll(/\]\((?!https?:)([^)]+)\)/g)) {
+			const prose = readFileSync(join(ROOT, page), "utf8").replace(/^```js\n.*?^```/gms, "");
+			for (const [, link] of prose.matchAll(/\]\((?!https?:)([^)]+)\)/g)) {
 				const [path, anchor] = link.split("#");
 				const target = path === "" ? join(ROOT, page) : join(ROOT, dirname(page), path);
 				assert.ok(existsSync(target), `${page}: there is no ${path}`);
