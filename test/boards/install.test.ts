@@ -131,7 +131,7 @@ describe("an installed Balsa", function () {
 		const before = changesOf(join(empty, "node_modules/balsa"));
 		await typeBlock(empty, "balsa new");
 		assert.deepEqual(changesOf(join(empty, "node_modules/balsa")), before);
-		assert.match(await typeBlock(project, "npm test"), /pass 6\n. fail 0/);
+		assert.match(await typeBlock(project, "npm test"), /pass 7\n. fail 0/);
 
 		const main = join(project, "main.js");
 		const sound = readFileSync(main, "utf8");
