@@ -1,5 +1,6 @@
 /** Everything around the boards: the machines, the sensors and the owner. */
 import type { Post } from "../../application/alerts/post.ts";
+import { POSTED } from "../../application/alerts/records.ts";
 import type { State } from "../../application/page/protocol.ts";
 import type { Board } from "../../host/testing/board.ts";
 import type { Boards } from "../../host/testing/boards.ts";
@@ -137,6 +138,8 @@ export class World {
 	readonly #events: Dice;
 	readonly #taps: Dice;
 	#programs = 0;
+	/** The problems in the boards' record of posts, after the last write. */
+	#recorded = 0;
 	#isPumping = false;
 
 	constructor(plan: Plan) {
@@ -270,10 +273,20 @@ export class World {
 		if (this.browser.wish === "0") this.note(this.#set(1));
 	}
 
+	/** An alarm that has ended before its post explains one write, which keeps the post due if its board dies. */
+	#noteWrite(): void {
+		const prefix = Buffer.from(POSTED);
+		const board = this.health.working[0];
+		const shards = board?.member?.work.isMidway ? undefined : board?.runtime?.view(prefix).entries(prefix);
+		const recorded = [...(shards ?? [])].flatMap(({ value }) => `${Buffer.from(value)}`.match(/^.+$/gm) ?? []).length;
+		if (recorded <= this.#recorded) this.idleWrites++;
+		if (shards) this.#recorded = recorded;
+	}
+
 	#measure(boards: Boards): void {
 		const programs = this.health.working[0]?.chip.flash.programs;
 		const isPumping = boards.high(PINS.pump).length > 0;
-		if (programs !== this.#programs) this.idleWrites++;
+		if (programs !== this.#programs) this.#noteWrite();
 		if (isPumping && !this.#isPumping) this.starts++;
 		if (isPumping) this.done.pumpMs += STEP_MS;
 		if (this.plan.sump && boards.high(PINS.sump).length > 0) this.done.sumpMs += STEP_MS;
