@@ -25,8 +25,7 @@ const PINS = {
 };
 /** By example whose work the command does not show: what its board prints. Those with only the library need a journal. */
 const PRINTS = {
-	// The first value with a time to live also announces its lease, and records it.
-	sensor: { line: /^chip: writes 3$/m },
+	sensor: { line: /^chip: writes 1$/m },
 	moddable: { line: /^trace: .*: leads/m, journal: { profile: "M", hasKey: true } },
 	"moddable/led": { line: /^chip: pin 2/m, journal: { profile: "A", hasKey: false } },
 };
