@@ -176,12 +176,13 @@ const NEWEST_EVENTS: SitePromise = {
 	everyMs: SECOND,
 	check(world, _, judge) {
 		const { health, listedAlarms, plan, sensors } = world;
-		for (const { current, subject } of sensors) {
+		for (const { current, goodMs, subject } of sensors) {
 			if (!current) continue;
 			// A board that was cut off reports the earlier occurrence late. Its event lasts a minute, and then covers this one.
+			// So does an event that was listed while this cause stood, as that of a restored alarm before a sensor is warm.
 			const { atMs } = current.begin;
 			const isJoined = listedAlarms.some(
-				(one) => one.subject === subject && one.sinceMs < atMs && one.sinceMs > atMs - MINUTE,
+				(one) => one.subject === subject && one.sinceMs < atMs && one.sinceMs > Math.min(atMs - MINUTE, goodMs),
 			);
 			if (isJoined) current.mayLackEvent = true;
 		}

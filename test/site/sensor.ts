@@ -79,6 +79,8 @@ export class Sensor {
 	readonly posters = new Set<number>();
 	current: Occurrence | undefined;
 	isBad = false;
+	/** When its cause was last absent. */
+	goodMs = 0;
 	/** True while a board of a working majority raises it. */
 	isRaised = false;
 	/** True if a majority has known since then, and its cause has not gone. */
@@ -146,6 +148,7 @@ export class Sensor {
 
 	step({ health, nowMs }: Site, { all }: Boards): void {
 		const { current, raisers } = this;
+		if (!this.isBad) this.goodMs = nowMs;
 		if (!health.hasMajority && nowMs < this.#heldMs + QUICK_MS) this.#heldMs = nowMs;
 		if (this.occurrences.length === 0) {
 			this.#unraisedMs = nowMs;
