@@ -60,7 +60,7 @@ describe("a latched fault in an update", function () {
 			await setFault("jammed");
 			await update(NEW);
 			const { errors, out } = await site.run("status");
-			const [, key, value] = /balsa put (\S+) "(.*?)"/.exec((out + errors).replace(/\s+/g, " ")) ?? assert.fail(out);
+			const [, key, value] = /balsa put (\S+) '(.*?)'/.exec((out + errors).replace(/\s+/g, " ")) ?? assert.fail(out);
 			await site.balsa("put", key, value);
 			await site.boards.until(() => job().fault === undefined, 2000);
 		});
