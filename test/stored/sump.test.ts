@@ -51,7 +51,10 @@ for (let level = 1; level <= HIGHEST_LEVEL; level++)
 				assert.deepEqual(boards.all.map(levelOf), [BASE_LEVEL, BASE_LEVEL, BASE_LEVEL]);
 				const steady = (keys: SumpTold["keys"]) => keys.filter(([key]) => !CHANGING.test(key));
 				const wanted = steady([...told.keys, ...(level === 3 ? KEYS_OF_THE_RAISE : [])]).sort();
-				for (const each of boards.all) assert.deepEqual(steady(keysOf(each)), wanted);
+				// Board 1 now copies its fault into the store.
+				const [copy] = keysOf(board).filter(([key]) => key === "balsa/faults/1");
+				assert.ok(`${Buffer.from(copy[1], "hex")}`.includes(FAULT));
+				for (const each of boards.all) assert.deepEqual(steady(keysOf(each)), [...wanted, copy].sort());
 				assert.deepEqual(eventsOf(board).slice(0, told.events.length), told.events);
 				await boards.advance(60_000);
 				const { revision } = board.member!.store;
